@@ -62,45 +62,52 @@ const (
 		WHERE x.member = s.member AND x.channel = s.channel AND x.since = s.since AND x.is_direct = kind AND NOT x.is_read
 			AND (x.about, x.at) >= ('', coalesce(r.at, '-infinity')) AND (x.about <> '' OR ` + isAfterRead + `)
 		ORDER BY x.about, x.at OFFSET 0) x`
-	// wakeInboxes begins a statement that selects the channels and members whose inboxes must reload
-	// an entry. Gateways don't tell inboxes about replies, so these take the way of a muted room.
-	wakeInboxes = `INSERT INTO starling.membership_changes (added, private, id, channel, member)
-		SELECT true AS added, true AS private, starling.next_change(), channel, member FROM `
 )
+
+// wakeInboxes makes inboxes reload an entry, once for each channel and member in "woken". Gateways
+// don't tell inboxes about replies, so these take the way of a muted room.
+const wakeInboxes = `INSERT INTO starling.membership_changes (added, private, id, channel, member)
+	SELECT true AS added, true AS private, starling.next_change(), channel, member FROM woken GROUP BY channel, member`
 
 // isDueMention returns the SQL condition that a mention x deserves a notice.
 func isDueMention() string {
 	return isUnreadMention + ` AND (x.is_direct OR NOT s.muted) AND NOT ` + isHidden + ` AND ` + hasMessage
 }
 
-// addMentionsSQL takes the message, the member and is_direct of each name. It only covers rows that
-// this transaction has inserted, which xmin and xmax tell. So an edit adds no mention, and neither
-// does a new archiver that repeats the latest messages.
+// addMentionsSQL takes the arguments of [namedIn]. It only covers rows that this transaction has
+// inserted, which xmin and xmax tell. So an edit adds no mention, and neither does a new archiver
+// that repeats the latest messages.
 func addMentionsSQL() string {
-	return `WITH added AS (
+	return `WITH given AS MATERIALIZED (
+		SELECT m.*, n.member, n.i <= g.direct AS is_direct
+		FROM unnest(@mids::text[], @members::text[], @direct::int[]) g (mid, members, direct), LATERAL (
+			SELECT mid, channel, coalesce(about, '') AS about, at, boot, number FROM starling.messages m
+			WHERE m.mid = g.mid AND (payload IS NOT NULL AND xmin = pg_current_xact_id()::xid AND xmax = 0) IS true LIMIT 1
+		) m, unnest(string_to_array(g.members, chr(10))) WITH ORDINALITY n (member, i)
+	), added AS (
 		INSERT INTO starling.mentions (mid, member, channel, since, about, at, boot, number, is_direct, is_read)
-		SELECT x.mid, x.member, x.channel, s.since, x.about, x.at, x.boot, x.number, n.is_direct,
+		SELECT x.mid, x.member, x.channel, s.since, x.about, x.at, x.boot, x.number, x.is_direct,
 			x.about <> '' AND ` + isReadInThread + `
-		FROM unnest($1::text[], $2::text[], $3::boolean[]) n (mid, member, is_direct), LATERAL (
-			SELECT mid, n.member, channel, coalesce(about, '') AS about, at, boot, number FROM starling.messages m
-			WHERE m.mid = n.mid AND (payload IS NOT NULL AND xmin = pg_current_xact_id()::xid AND xmax = 0) IS true LIMIT 1
-		) x, LATERAL (
+		FROM given x, LATERAL (
 			SELECT since, caught_up FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member LIMIT 1
 		) s WHERE (x.at > s.caught_up) IS NOT false AND NOT ` + isErased("x.member", "x.at") + `
 		ON CONFLICT DO NOTHING RETURNING channel, member, about
-	) ` + wakeInboxes + `added WHERE about <> '' RETURNING true`
+	), woken AS (
+		SELECT channel, member FROM added WHERE about <> ''
+	) ` + wakeInboxes + ` RETURNING true`
 }
 
-// reviseMentionsSQL takes changed messages, their revisions, the members whom they still name, and
-// those of them in "mentions", one on each line. A hidden room that a mention has brought back
-// stays. It never waits for a row that somebody else is changing.
+// reviseMentionsSQL takes the arguments of [namedIn] for changed messages, and their revisions. A
+// hidden room that a mention has brought back stays. It never waits for a row that somebody else is
+// changing.
 func reviseMentionsSQL() string {
 	return `WITH found AS MATERIALIZED (
-		SELECT x.*, m.is_deleted OR x.member <> ALL (string_to_array(c.members, chr(10))) AS is_dropped,
-			x.is_direct AND x.member <> ALL (string_to_array(c.direct, chr(10))) AS is_lowered
-		FROM unnest($1::text[], $2::bigint[], $3::text[], $4::text[]) c (mid, rev, members, direct), LATERAL (
+		SELECT x.*, m.is_deleted OR x.member <> ALL (members) AS is_dropped,
+			x.is_direct AND x.member <> ALL (members[:g.direct]) AS is_lowered
+		FROM unnest(@mids::text[], @revs::bigint[], @members::text[], @direct::int[]) g (mid, rev, lines, direct),
+		string_to_array(g.lines, chr(10)) members, LATERAL (
 			SELECT mid, payload IS NULL AS is_deleted FROM starling.messages m
-			WHERE m.mid = ` + rowID("c.mid") + ` AND (payload IS NULL OR m.rev = c.rev) IS true LIMIT 1
+			WHERE m.mid = ` + rowID("g.mid") + ` AND (payload IS NULL OR m.rev = g.rev) IS true LIMIT 1
 		) m, LATERAL (
 			SELECT ctid AS place, channel, member, about, at, is_direct FROM starling.mentions x
 			WHERE x.mid = m.mid FOR UPDATE SKIP LOCKED
@@ -111,75 +118,83 @@ func reviseMentionsSQL() string {
 		UPDATE starling.mentions SET is_direct = false
 		WHERE ctid = ANY (ARRAY(SELECT place FROM found WHERE is_lowered AND NOT is_dropped))
 	), shown AS (
-		UPDATE starling.memberships SET hidden = NULL WHERE ctid = ANY (ARRAY(SELECT s.ctid FROM found x, LATERAL (
-			SELECT ctid FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member AND s.hidden < x.at
-			FOR UPDATE SKIP LOCKED
-		) s WHERE x.is_lowered))
-	) ` + wakeInboxes + `found WHERE about <> '' RETURNING true`
+		UPDATE starling.memberships SET hidden = NULL WHERE ctid = ANY (ARRAY(
+			SELECT s.ctid FROM (SELECT channel, member, max(at) AS at FROM found WHERE is_lowered GROUP BY 1, 2) x, LATERAL (
+				SELECT ctid FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member AND s.hidden < x.at
+				FOR UPDATE SKIP LOCKED
+			) s))
+	), woken AS (
+		SELECT channel, member FROM found WHERE about <> ''
+	) ` + wakeInboxes + ` RETURNING true`
+}
+
+// namedIn has the members whom some messages name, one on each line. direct says how many of each
+// message's first members are in "mentions".
+type namedIn struct {
+	mids, members []string
+	direct        []int
+}
+
+func (n *namedIn) add(mid string, names []message.Name) {
+	members, direct := make([]string, len(names)), 0
+	for i, name := range names {
+		members[i] = name.Member
+		if name.IsDirect {
+			direct++
+		}
+	}
+	n.mids, n.members = append(n.mids, mid), append(n.members, strings.Join(members, "\n"))
+	n.direct = append(n.direct, direct)
 }
 
 // A mentionWrite has the arguments of [addMentionsSQL] and [reviseMentionsSQL].
 type mentionWrite struct {
-	added struct {
-		mids, members []string
-		isDirect      []bool
-	}
-	revised struct {
-		mids, members, direct []string
-		revs                  []int64
-	}
+	added, revised namedIn
+	revs           []int64
 	// hasReplies is set if the statements may wake inboxes.
 	hasReplies bool
 }
 
 func (w *mentionWrite) add(m *message.Message) {
 	names, isChanged := m.Names(), m.Change.Kind != message.Original
-	members := make([]string, len(names))
-	var direct []string
-	for i, name := range names {
-		if name.IsDirect {
-			direct = append(direct, name.Member)
-		}
-		members[i] = name.Member
-		w.added.mids = append(w.added.mids, m.MID)
-		w.added.members = append(w.added.members, name.Member)
-		w.added.isDirect = append(w.added.isDirect, name.IsDirect)
+	if len(names) > 0 {
+		w.added.add(m.MID, names)
 	}
 	if isChanged {
-		w.revised.mids = append(w.revised.mids, m.MID)
-		w.revised.revs = append(w.revised.revs, int64(m.Change.Rev))
-		w.revised.members = append(w.revised.members, strings.Join(members, "\n"))
-		w.revised.direct = append(w.revised.direct, strings.Join(direct, "\n"))
+		w.revised.add(m.MID, names)
+		w.revs = append(w.revs, int64(m.Change.Rev))
 	}
 	w.hasReplies = w.hasReplies || m.About != "" && (isChanged || len(names) > 0)
 }
 
 func (w *mentionWrite) statements() (list []statement) {
 	if a := &w.added; len(a.mids) > 0 {
-		list = append(list, statement{sql: addMentionsSQL(), args: []any{a.mids, a.members, a.isDirect}})
+		args := named{"mids": a.mids, "members": a.members, "direct": a.direct}
+		list = append(list, statement{sql: addMentionsSQL(), args: []any{args}})
 	}
 	if r := &w.revised; len(r.mids) > 0 {
-		list = append(list, statement{sql: reviseMentionsSQL(), args: []any{r.mids, r.revs, r.members, r.direct}})
+		args := named{"mids": r.mids, "revs": w.revs, "members": r.members, "direct": r.direct}
+		list = append(list, statement{sql: reviseMentionsSQL(), args: []any{args}})
 	}
 	return list
 }
 
-// ofMembership selects the membership s for the channel $1 and the member $2.
-const ofMembership = `(SELECT * FROM starling.memberships s WHERE s.channel = $1 AND s.member = $2 LIMIT 1) s`
+// givenMembership selects the membership of @member in @channel.
+const givenMembership = `SELECT * FROM starling.memberships s WHERE s.channel = @channel AND s.member = @member LIMIT 1`
 
 // markRead marks the rows in "cleared" as read. Those that are locked are about to be deleted.
 const markRead = `UPDATE starling.mentions SET is_read = true WHERE ctid = ANY (ARRAY(SELECT place FROM cleared))`
 
-// readThreadSQL takes the thread as $3, the ID and position of a message as $4 to $7, and the
-// thread that this belongs to as $8. The row of a copy can have a later position.
+// readThreadSQL moves the position in the thread @about to the message @mid, which belongs to
+// @thread. The row of a copy can have a later position.
 func readThreadSQL() string {
 	return `WITH given AS MATERIALIZED (
-		SELECT s.member, s.channel, s.since, ` + rowID("$3::text") + ` AS about, p.* FROM ` + ofMembership + `, (
-			SELECT $4::text AS mid, $5::timestamptz AS at, $6::bigint AS boot, $7::bigint AS number
-			UNION ALL SELECT mid, at, boot, number FROM starling.messages WHERE mid = ` + rowID("$4") + `
+		SELECT s.member, s.channel, s.since, ` + rowID("@about::text") + ` AS about, p.* FROM (` + givenMembership + `) s, (
+			SELECT @mid::text AS mid, @at::timestamptz AS at, @boot::bigint AS boot, @number::bigint AS number
+			UNION ALL SELECT mid, at, boot, number FROM starling.messages WHERE mid = ` + rowID("@mid") + `
 			ORDER BY at DESC, boot DESC, number DESC LIMIT 1
-		) p WHERE ` + rowID("$3") + ` = ` + rowID("$8::text") + `
-	), saved AS (
+		) p WHERE ` + rowID("@about") + ` = ` + rowID("@thread::text") + `
+	), woken AS (
 		INSERT INTO starling.thread_reads AS t (member, channel, about, mid, at, boot, number)
 		SELECT member, channel, about, mid, at, boot, number FROM given
 		ON CONFLICT (member, channel, about) DO UPDATE
@@ -193,8 +208,8 @@ func readThreadSQL() string {
 				AND ((x.at, x.boot, x.number) <= (g.at, g.boot, g.number)) IS true
 			ORDER BY x.about, x.at OFFSET 0
 		) x
-	), marked AS (` + markRead + `), noted AS (` + wakeInboxes + `saved)
-	SELECT ` + rowID("$3") + ` = ` + rowID("$8")
+	), marked AS (` + markRead + `), noted AS (` + wakeInboxes + `)
+	SELECT ` + rowID("@about") + ` = ` + rowID("@thread")
 }
 
 // ReadThread stores that a member has read a thread up to a message, which may have no row yet.
@@ -205,20 +220,22 @@ func (db *DB) ReadThread(ctx context.Context, member, about string, m *message.M
 	if thread == "" || m.MID == about {
 		thread = m.MID
 	}
-	return db.changeMembership(ctx, member, readThreadSQL(),
-		m.Channel, member, about, m.MID, millis(m.At), boot(m.Boot), int64(m.Number), thread)
+	return db.changeMembership(ctx, member, readThreadSQL(), named{
+		"channel": m.Channel, "member": member, "about": about, "thread": thread,
+		"mid": m.MID, "at": millis(m.At), "boot": boot(m.Boot), "number": int64(m.Number),
+	})
 }
 
 // clearMentionsSQL treats the room as not muted, or mentions would return once it is not.
 const clearMentionsSQL = `WITH cleared AS (
-		SELECT place FROM (SELECT member, channel, since, false AS muted FROM ` + ofMembership + `) s
+		SELECT place FROM (SELECT member, channel, since, false AS muted FROM (` + givenMembership + `) s) s
 		LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, ` + mayBeUnread + `
-	), marked AS (` + markRead + ` RETURNING channel, member
-	), noted AS (` + wakeInboxes + `marked LIMIT 1)
+	), woken AS (` + markRead + ` RETURNING channel, member
+	), noted AS (` + wakeInboxes + `)
 	SELECT true`
 
 // ClearMentions marks all of a member's stored mentions in a channel as read.
 func (db *DB) ClearMentions(ctx context.Context, m Membership) error {
-	_, err := db.changeMembership(ctx, m.Member, clearMentionsSQL, m.Channel, m.Member)
+	_, err := db.changeMembership(ctx, m.Member, clearMentionsSQL, named{"channel": m.Channel, "member": m.Member})
 	return err
 }

@@ -124,9 +124,9 @@ const updateMemberFunction = `
 	END $function$;`
 
 // setPreferencesSQL mutes or hides a room, and returns whether the membership exists.
-const setPreferencesSQL = `WITH updated AS (
+const setPreferencesSQL = `WITH woken AS (
 		UPDATE starling.memberships s SET muted = coalesce($3, muted), hidden = CASE
 			WHEN $4::boolean THEN coalesce(` + newestTime + `, '-infinity') WHEN $4 IS NULL THEN hidden END
 		WHERE channel = $1 AND member = $2 RETURNING channel, member
-	), noted AS (` + wakeInboxes + `updated)
-	SELECT count(*) > 0 FROM updated`
+	), noted AS (` + wakeInboxes + `)
+	SELECT count(*) > 0 FROM woken`
