@@ -39,6 +39,30 @@ func (h Hints) Features() (names []string) {
 	return names
 }
 
+// Rows estimates the cost of storing a message, as a number of rows. It takes the payload, or bytes
+// that contain it, and does not parse them. Each kB counts as a row, too.
+func (h Hints) Rows(data []byte, isChange bool) int {
+	// A change may remove all hints of a version that is no longer known. Most remove none, and it is
+	// cheaper than adding them.
+	const removedPerRow = 10
+	rows := 1 + len(data)>>10
+	add := func(most int, fields ...string) {
+		if mayHave(data, fields...) {
+			rows += min(most, bytes.Count(data, []byte(`"`))/2) // each hint is a string
+		}
+		if isChange {
+			rows += most / removedPerRow
+		}
+	}
+	if h.Mentions {
+		add(MaxNames, `"mentions"`, `"notify"`)
+	}
+	if h.Files {
+		add(2*MaxFiles, `"files"`)
+	}
+	return rows
+}
+
 // MaxNames is how many members a message can name.
 const MaxNames = 50
 
@@ -117,12 +141,17 @@ func (m *Message) Text() string {
 // payloadIfAny returns the payload if it is valid JSON. It saves the parsing, and returns nil, if
 // the payload contains none of the quoted names.
 func (m *Message) payloadIfAny(quoted ...string) []byte {
-	const escapedLetter = `\u00`
-	has := func(text string) bool { return bytes.Contains(m.Payload, []byte(text)) }
-	if !slices.ContainsFunc(quoted, has) && !has(escapedLetter) || !json.Valid(m.Payload) {
+	if !mayHave(m.Payload, quoted...) || !json.Valid(m.Payload) {
 		return nil
 	}
 	return m.Payload
+}
+
+// mayHave reports whether JSON may contain any of the quoted names.
+func mayHave(data []byte, quoted ...string) bool {
+	const escapedLetter = `\u00`
+	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
+	return slices.ContainsFunc(quoted, has) || has(escapedLetter)
 }
 
 // textIn returns a field of valid JSON, or "" if that is no string.

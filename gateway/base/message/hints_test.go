@@ -78,3 +78,17 @@ func FuzzHints(f *testing.F) {
 		}
 	})
 }
+
+func TestTheCostOfAMessageCoversItsHints(t *testing.T) {
+	all := message.Hints{Mentions: true, Files: true}
+	for _, payload := range []string{
+		`{"notify":["a","b","c"],"mentions":[{"id":"d"}]}`, `{"n\u006ftify":["a","b"]}`,
+		`{"files":[{"id":"a","preview":"b"},{"id":"c"}],"notify":["a"]}`,
+	} {
+		m := message.Message{Payload: []byte(payload)}
+		require.Greater(t, all.Rows(m.Payload, false), len(m.Names())+len(m.Files()), payload)
+		require.Equal(t, 1, message.Hints{}.Rows(m.Payload, true), "without rules for them")
+	}
+	require.Equal(t, 1, all.Rows([]byte(`{"text":"Hello"}`), false))
+	require.Greater(t, all.Rows(nil, true), 1, "a deletion removes hints")
+}

@@ -300,9 +300,11 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		out.Gaps = append(out.Gaps, postgres.Gap(g))
 	}
 	var token postgres.Token
-	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
-		token, err = a.cfg.DB.Write(ctx, &out)
-		return err
+	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+		return a.stride.Take(ctx, log.BatchRows, func(int) (rows int, err error) {
+			token, err = a.cfg.DB.Write(ctx, &out)
+			return b.Rows, err
+		})
 	})
 	if errors.Is(err, postgres.ErrLost) {
 		return false, a.rewind(ctx)

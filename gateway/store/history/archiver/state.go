@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -15,7 +16,9 @@ import (
 // A Batch is the next part of what the archive lacks.
 type Batch struct {
 	Messages []log.Stored
-	Gaps     []log.Gap
+	// Rows is [log.Batch.Rows].
+	Rows int
+	Gaps []log.Gap
 	// IsOwn is set if it only has this gateway's entries, because no archiver has written them.
 	IsOwn bool
 	// Status has the progress after this batch, but still the token of the previous one.
@@ -51,6 +54,8 @@ type StateConfig struct {
 // concurrent use.
 type State struct {
 	cfg StateConfig
+	// stride is the size of the next batch.
+	stride worker.Stride
 
 	mu sync.Mutex
 	// status is what this gateway tells the others. [Status.Logs] is only filled in when it is
@@ -200,6 +205,7 @@ func (s *State) NextBatch(always bool) *Batch {
 		return nil
 	}
 	var next log.Batch
+	rows := s.stride.Size(log.BatchRows)
 	if s.isArchiver() {
 		// A gateway that becomes the archiver writes the latest messages again. The previous one
 		// may have run release ba286212, which left out the retries that it had hidden.
@@ -207,13 +213,13 @@ func (s *State) NextBatch(always bool) *Batch {
 		if !s.wroteForAll {
 			repeatFrom = s.cfg.Now().Add(-log.Arrival)
 		}
-		next = s.cfg.Log.Unarchived(repeatFrom)
+		next = s.cfg.Log.Unarchived(repeatFrom, rows)
 	} else {
 		s.wroteForAll, always = false, false
 	}
 	isOwn := len(next.Messages)+len(next.Gaps) == 0 && !next.Awaited && s.mustWriteOwn()
 	if isOwn {
-		next = s.cfg.Log.OwnUnarchived()
+		next = s.cfg.Log.OwnUnarchived(rows)
 	}
 	if len(next.Messages)+len(next.Gaps) == 0 && !always {
 		s.cfg.Log.Archived(next.Logs) // none of these entries needs writing
@@ -223,7 +229,7 @@ func (s *State) NextBatch(always bool) *Batch {
 		}
 		return nil
 	}
-	b := &Batch{Messages: next.Messages, Gaps: next.Gaps, IsOwn: isOwn, Status: s.status}
+	b := &Batch{Messages: next.Messages, Rows: next.Rows, Gaps: next.Gaps, IsOwn: isOwn, Status: s.status}
 	b.Logs = next.Logs
 	return b
 }

@@ -47,6 +47,8 @@ type Gap struct{ Since, Until int64 }
 // A Batch is what the archive lacks.
 type Batch struct {
 	Messages []Stored
+	// Rows is what the messages cost: see [message.Hints.Rows].
+	Rows int
 	// Gaps are times in which messages had to be removed before they were written.
 	Gaps []Gap
 	// Logs is the progress after the batch.
@@ -57,8 +59,8 @@ type Batch struct {
 }
 
 const (
-	// batchMessages and batchBytes limit the messages in a batch.
-	batchMessages, batchBytes = 5000, 4 << 20
+	// BatchRows is the usual limit of [Batch.Rows].
+	BatchRows = 5000
 	// Arrival is the longest time until a message is on all gateways, including the difference of
 	// their clocks.
 	Arrival = 30 * time.Second
@@ -112,15 +114,16 @@ func (a *archived) unrecorded() Missed {
 	return Missed{Last: a.missed, Gap: a.gap}
 }
 
-// Unarchived returns the next confirmed entries that the archive lacks. If repeatFrom is 10:00, it
-// also returns the entries since 10:00 that are written already. The zero time repeats none.
-func (l *Log) Unarchived(repeatFrom time.Time) Batch {
-	return l.unarchived(repeatFrom, l.cluster.confirmed)
+// Unarchived returns the next confirmed entries that the archive lacks, until they cost some rows.
+// If repeatFrom is 10:00, it also returns the entries since 10:00 that are written already. The
+// zero time repeats none.
+func (l *Log) Unarchived(repeatFrom time.Time, rows int) Batch {
+	return l.unarchived(repeatFrom, rows, l.cluster.confirmed)
 }
 
 // OwnUnarchived returns the next entries of this gateway that the archive lacks, confirmed or not.
-func (l *Log) OwnUnarchived() Batch {
-	return l.unarchived(time.Time{}, func(o *gateway) uint64 {
+func (l *Log) OwnUnarchived(rows int) Batch {
+	return l.unarchived(time.Time{}, rows, func(o *gateway) uint64 {
 		if o == l.self {
 			return o.has
 		}
@@ -136,30 +139,20 @@ func (l *Log) OwnProgress() (number uint64, isWaiting bool) {
 }
 
 // unarchived returns a batch with the entries of each log up to a number.
-func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Batch) {
+func (l *Log) unarchived(repeatFrom time.Time, rows int, upTo func(*gateway) uint64) (b Batch) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	size := 0
 	for _, o := range l.cluster.logs() {
 		a := &o.archive
 		last := max(a.has, upTo(o)) // the progress after the batch
-		included := a.has
-		for _, x := range o.log[o.firstToWrite(repeatFrom):] {
-			if x.number > last {
+		for _, e := range l.toWrite(o, o.firstToWrite(repeatFrom), last, rows+1) {
+			if b.Rows >= rows {
+				last = max(a.has, e.number-1)
 				break
 			}
-			if len(b.Messages) >= batchMessages || size >= batchBytes {
-				last = included
-				break
-			}
-			if x.entry != nil && x.isKept() {
-				b.Messages = append(b.Messages, x.stored())
-				size += len(x.record)
-			}
-			included = max(included, x.number)
+			b.Messages = append(b.Messages, e.stored())
+			b.Rows += e.channel.rule.Hints.Rows(e.record, e.change)
 		}
-		b.Messages = append(b.Messages, l.open.savedEnds(o, last)...)
-		b.Messages = append(b.Messages, l.changes.savedReplaced(o, last)...)
 		p := l.progress(o, last)
 		if o.state == complete {
 			// Its gateway may have reported later entries that it has stored alone. The next
@@ -175,6 +168,22 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Awaited = b.Awaited || min(last, a.kept) > a.has
 	}
 	return b
+}
+
+// toWrite returns a log's kept entries from an index up to the number last, in order. They include
+// those that were saved for the archive. Only the first n of them are sure to have no gap.
+func (l *Log) toWrite(o *gateway, first int, last uint64, n int) (list []*entry) {
+	for _, x := range o.log[first:] {
+		if x.number > last || len(list) == n {
+			break
+		}
+		if x.entry != nil && x.isKept() {
+			list = append(list, x.entry)
+		}
+	}
+	list = slices.Concat(list, l.open.savedEnds(o, last), l.changes.savedReplaced(o, last))
+	slices.SortStableFunc(list, func(e, x *entry) int { return cmp.Compare(e.number, x.number) })
+	return slices.CompactFunc(list, func(e, x *entry) bool { return e.number == x.number })
 }
 
 // firstToWrite returns the index of the log's first entry that is not written, or is repeated.

@@ -94,11 +94,11 @@ func (c *changes) saveReplaced(e *entry) {
 }
 
 // savedReplaced returns the replaced changes of a log that the archive lacks, up to a number.
-func (c *changes) savedReplaced(o *gateway, last uint64) (list []Stored) {
+func (c *changes) savedReplaced(o *gateway, last uint64) (list []*entry) {
 	for _, e := range c.replaced {
 		// If the newer change was evicted, it may have been a deletion. An older edit must not undo it.
 		if e.belongsInBatch(o, last) && c.latest[e.stored().Message().Position] != nil {
-			list = append(list, e.stored())
+			list = append(list, e)
 		}
 	}
 	return list

@@ -224,7 +224,7 @@ func TestWhoConfirmsAPublish(t *testing.T) {
 		result := s.publish("a")
 		tt.before(s)
 		s.Acked(other, s.host.seq)
-		isWritten := s.View().Decides && len(s.Unarchived(time.Time{}).Messages) > 0
+		isWritten := s.View().Decides && len(s.Unarchived(time.Time{}, BatchRows).Messages) > 0
 		require.Equal(t, tt.want == "stored", isWritten, name)
 		s.wait(AnswerAfter)
 		require.Equal(t, tt.want, *result, name)

@@ -368,11 +368,11 @@ func TestEvictedEndIsArchived(t *testing.T) {
 	require.False(t, found)
 
 	s.answer(other, Extent{Boot: self, State: live, Has: 22})
-	b := s.Unarchived(time.Time{})
+	b := s.Unarchived(time.Time{}, BatchRows)
 	require.True(t, slices.ContainsFunc(b.Messages, func(x Stored) bool { return x.Position == end.Logged() }))
 	require.False(t, s.HasRoomToOpen())
 	s.Archived(b.Logs)
 	s.Work()
-	require.Empty(t, s.Unarchived(time.Time{}).Messages)
+	require.Empty(t, s.Unarchived(time.Time{}, BatchRows).Messages)
 	require.True(t, s.HasRoomToOpen())
 }

@@ -211,10 +211,10 @@ func (l *Log) noteEvicted(e *entry) {
 }
 
 // savedEnds returns the evicted ends of a log that the archive lacks, up to a number.
-func (s *openMessages) savedEnds(o *gateway, last uint64) (list []Stored) {
+func (s *openMessages) savedEnds(o *gateway, last uint64) (list []*entry) {
 	for _, e := range s.ends {
 		if e.belongsInBatch(o, last) {
-			list = append(list, e.stored())
+			list = append(list, e)
 		}
 	}
 	return list

@@ -144,7 +144,7 @@ func TestReplayOfVeryOldMessages(t *testing.T) {
 	s.receive(t, "a")
 	s.wait(rememberFor + time.Hour)
 	r := s.Latest("a", 10)
-	s.Archived(s.Unarchived(time.Time{}).Logs)
+	s.Archived(s.Unarchived(time.Time{}, BatchRows).Logs)
 	_, _, cut := r.Next(1000)
 	require.True(t, cut)
 }

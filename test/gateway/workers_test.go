@@ -1,0 +1,77 @@
+package gateway_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// publishAll publishes a message many times, and does not wait for the database.
+func (r *roomsTest) publishAll(n int, message string) {
+	r.t.Helper()
+	for ; n > 0; n -= 100 {
+		list := strings.Repeat(","+message, min(n, 100))[1:]
+		r.gws[0].api("POST", "/v1/publish", `{"messages":[`+list+`]}`).ok(&struct{}{})
+	}
+}
+
+func (r *roomsTest) number(sql string) int {
+	r.t.Helper()
+	n, err := strconv.Atoi(r.db.SQL(sql)[0])
+	require.NoError(r.t, err)
+	return n
+}
+
+// watchRows records in the table "steps" how many rows each INSERT or DELETE in a table writes.
+// One that writes more than most hangs.
+func (r *roomsTest) watchRows(event, table string, most int) {
+	r.t.Helper()
+	version := map[string]string{"INSERT": "NEW", "DELETE": "OLD"}[event]
+	r.db.SQL(fmt.Sprintf(`CREATE TABLE IF NOT EXISTS public.steps (name text, rows bigint);
+		CREATE OR REPLACE FUNCTION public.watch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+			INSERT INTO public.steps SELECT TG_TABLE_NAME, count(*) FROM written;
+			PERFORM pg_sleep(60) WHERE (SELECT count(*) FROM written) > TG_ARGV[0]::int;
+			RETURN NULL;
+		END $$;
+		CREATE OR REPLACE TRIGGER watch AFTER %s ON starling.%s REFERENCING %s TABLE AS written
+			EXECUTE FUNCTION public.watch(%d)`, event, table, version, most))
+}
+
+func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ replies, mostMentions int }{
+		"a batch is bounded by its rows":      {400, 6000},
+		"a batch that takes too long shrinks": {50, 2000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := startRooms(t, 1, withMentions)
+			names := make([]string, 50)
+			for i := range names {
+				names[i] = fmt.Sprint("m", i)
+			}
+			r.add("chat:1", names...)
+			thread := r.write("chat:1", "", "1")
+			r.awaitChanges()
+			r.watchRows("INSERT", "mentions", tt.mostMentions)
+			r.watchRows("INSERT", "membership_changes", 1_000_000)
+
+			r.db.Stop()
+			payload := `{"notify":["` + strings.Join(names, `","`) + `"]}`
+			r.publishAll(tt.replies, fmt.Sprintf(`{"channel":"chat:1","type":"chat","about":%q,"payload":%s}`, thread, payload))
+			other := r.post("chat:2", "zoe", "Hello")
+			r.db.Start()
+			r.awaitRow(other)
+
+			require.Equal(t, tt.replies*len(names), r.number("SELECT count(*) FROM starling.mentions"))
+			require.Equal(t, len(names), r.number("SELECT max(rows) FROM steps WHERE name = 'membership_changes'"),
+				"a batch wakes each inbox once")
+			r.gws[0].Stop()
+			require.Equal(t, []string{"t"}, r.db.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1"))
+			require.Equal(t, tt.replies+2, r.number("SELECT count(*) FROM starling.messages WHERE channel LIKE 'chat:%'"))
+		})
+	}
+}
