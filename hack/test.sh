@@ -182,6 +182,8 @@ outbox_example() {
   PATH=$programs:$PATH ALL_LANGUAGES=1 go_test -count=1 ./examples/outbox
 }
 
+has_postgres() { [ -n "${POSTGRES_BIN:-}" ] || has initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
+
 has_node() { node -e 'process.exit(parseInt(process.versions.node, 10) < 20 ? 1 : 0)' 2>/dev/null; }
 
 # with_node runs a part with a script that skips itself if a program is missing, and
@@ -237,6 +239,10 @@ case ${1:-} in
     RACE=${RACE:-off}
     # Development tools, examples, helpers of tests, and load tests.
     left_out='/(hack|examples|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
+    # Go tests skip themselves without a word.
+    git cat-file -e "$(previous_release)^{commit}" 2>/dev/null ||
+      skip "comparison with the releases: needs a Git clone with its history"
+    has_postgres || skip "tests with a database: need PostgreSQL, or POSTGRES_BIN"
     beside web servers
     ;;
   web)
