@@ -57,16 +57,44 @@ func TestChaosSimulationsAndRacesAreNeverRepeated(t *testing.T) {
 		require.Error(t, err, target)
 		require.Regexp(t, `CI failed after \d+ s:\nmake `+target+`\b.*: TestSomething\n$`, results)
 		require.NotContains(t, results, "repeated")
-		require.Equal(t, "chaos", targets[len(targets)-1], "later steps still run")
+		require.Contains(t, targets, "lint", "later steps still run")
 	}
 }
 
 func TestOtherPartsAreRepeatedAndReported(t *testing.T) {
-	targets, results, err := runCI(t, "test-browser")
+	for _, target := range []string{"test-browser", "test-charts"} { // the second runs in the background
+		targets, results, err := runCI(t, target)
+		require.NoError(t, err, results)
+		require.Equal(t, target, targets[len(targets)-1])
+		require.Contains(t, results, "repeated: make "+target+", because of: TestSomething")
+		require.Contains(t, results, "but has flaky tests")
+	}
+}
+
+func TestTheJobsOnGitHubAreTheWholeRun(t *testing.T) {
+	workflow, err := os.ReadFile("../../.github/workflows/ci.yml")
+	require.NoError(t, err)
+	matrix := regexp.MustCompile(`group: \[(.*)\]`).FindSubmatch(workflow)
+	require.NotNil(t, matrix)
+	contributing, err := os.ReadFile("../../CONTRIBUTING.md")
+	require.NoError(t, err)
+
+	var jobs []string
+	for group := range strings.SplitSeq(string(matrix[1]), ", ") {
+		targets, results, err := runCI(t, "", group)
+		require.NoError(t, err, results)
+		jobs = append(jobs, targets...)
+		require.Contains(t, string(contributing), "`"+group+"`", "say which changes need the group")
+	}
+	whole, results, err := runCI(t, "")
 	require.NoError(t, err, results)
-	require.Equal(t, "test-browser", targets[len(targets)-1])
-	require.Contains(t, results, "repeated: make test-browser, because of: TestSomething")
-	require.Contains(t, results, "but has flaky tests")
+	require.ElementsMatch(t, append(jobs, "build-starling"), whole)
+}
+
+func TestAnUnknownGroupIsRefusedWithTheKnownOnes(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "bash", "../../.ci/run", "lint", "go").CombinedOutput()
+	require.Error(t, err)
+	require.Regexp(t, `^error: the group must be night, or one of lint test .*, not "go"\n$`, string(out))
 }
 
 func TestEachCheckRunsForEveryChangeOrAtNight(t *testing.T) {
