@@ -3,6 +3,7 @@ package rooms
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -37,7 +38,7 @@ func (n *notifier) load(ctx context.Context, groups map[string]string) {
 	waiting, err := n.opts.DB.WaitingNotices(ctx, maxLoaded)
 	n.hasWaiting = n.failed("notices", err) || len(waiting) > 0
 	for _, w := range waiting {
-		if w.Due <= dueBy {
+		if w.Due <= dueBy && !n.backlog.IsWaiting(w.Channel) {
 			n.opts.Notices.Push(webhooks.Recipient(w.Membership), cmp.Or(groups[w.Channel], "earlier"), w.Attempts)
 		}
 	}
@@ -116,8 +117,10 @@ func (n *notifier) sendNext(ctx context.Context, requests *sync.WaitGroup) (next
 	return time.After(0), nil
 }
 
-// lease reads the notices of some recipients, and keeps other gateways from sending them.
-func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) ([]*postgres.Notice, error) {
+// lease reads the notices of some recipients, and keeps other gateways from sending them. After a
+// timeout, it takes fewer, and the next load queues the others again. If a single one still fails,
+// its room waits.
+func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (rows []*postgres.Notice, err error) {
 	ctx, cancel := context.WithTimeout(ctx, leaseFor)
 	defer cancel()
 	length := leaseFor
@@ -128,10 +131,23 @@ func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (
 		Now: n.dueBy(), Until: time.Now().Add(length).UnixMilli(), MaxUnread: history.MaxUnread, Bytes: leaseBytes,
 		MentionsAfter: time.Now().Add(-n.opts.UnreadAfter - maxLate).UnixMilli(),
 	}
-	for _, to := range recipients {
-		lease.Recipients = append(lease.Recipients, postgres.Membership(to))
+	err = n.leases.Take(ctx, maxLoaded, func(size int) (found int, err error) {
+		for _, to := range recipients {
+			if len(lease.Recipients) < size && !n.backlog.IsWaiting(to.Channel) {
+				lease.Recipients = append(lease.Recipients, postgres.Membership(to))
+			}
+		}
+		rows, err = n.opts.DB.LeaseNotices(ctx, lease)
+		return len(lease.Recipients), err
+	})
+	hasTimedOut := errors.Is(err, context.DeadlineExceeded) && n.opts.History.HasDatabaseWorkedFor(leaseFor)
+	if hasTimedOut && len(lease.Recipients) == 1 {
+		n.backlog.PutOff(lease.Recipients[0].Channel, err)
 	}
-	return n.opts.DB.LeaseNotices(ctx, lease)
+	for _, row := range rows {
+		n.backlog.Resume(row.Channel)
+	}
+	return rows, err
 }
 
 // prepare fills in the notice of a row, and adds it to a request unless it is done or has to wait.

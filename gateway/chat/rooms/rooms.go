@@ -28,6 +28,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/store/history"
@@ -96,7 +97,10 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r.lookups, r.confirmations = r.newLookups(ctx), r.newConfirmations(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
 	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
-	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now(), wake: make(signal, 1)}
+	r.notices = &notifier{
+		opts: &r.opts, failed: r.failed, started: time.Now(), wake: make(signal, 1),
+		backlog: worker.NewBacklog("notices", time.Now, opts.Logger, opts.Registerer),
+	}
 	ask.Hear(askClear, r.opts.Answers, func(q clearing) { r.clear(ctx, q) })
 	ask.Hear(askExpired, r.opts.Answers, r.inboxes.expired)
 	ask.Hear(askHidesPast, r.opts.Answers, func(ask.None) {})

@@ -18,6 +18,7 @@ import (
 	failures "github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/reload"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 )
 
 // defaultSchema is the one that statements are written for.
@@ -105,7 +106,10 @@ type DB struct {
 	// sharesSessions is set once named statements have failed: see [DB.checkNames].
 	sharesSessions atomic.Bool
 	// building is set while indexes are built.
-	building  atomic.Bool
+	building atomic.Bool
+	// strides are the sizes of the workers' next steps. They only shrink once a step has a
+	// connection, so waiting for one, or for a database that is away, changes nothing.
+	strides   struct{ pass worker.Stride }
 	losses    losses
 	lookups   lookups
 	functions functions

@@ -62,7 +62,7 @@ func frequent() []function {
 		{"ranks", ranksSQL, ""},
 		{"totals", totalsSQL, ""},
 		{"count_mentions", countMentionsSQL(), ""},
-		{"list_mentions", listMentionsSQL(), ""},
+		{"list_mentions", listMentionsSQL, ""},
 		{"messages", messagesSQL, ""},
 		{"find_file", findFileSQL, ""},
 		{"scan_blocks", scanBlocksSQL(), ""},

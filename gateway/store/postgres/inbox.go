@@ -191,9 +191,14 @@ type TotalQuery struct {
 	Limit int
 }
 
-// channelsOfTotal lists the channels c of a query q, with their positions.
-const channelsOfTotal = `unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
-	($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last]) WITH ORDINALITY c (channel, at, boot, number, n)`
+const (
+	// totalQueries lists the queries q in [totalArgs].
+	totalQueries = `unnest(@members::text[], @first::int[], @last::int[], @limits::int[]) q (member, first, last, most)`
+	// channelsOfTotal lists the channels c of a query q, with their positions.
+	channelsOfTotal = `unnest((@channels::text[])[q.first:q.last], (@at::timestamptz[])[q.first:q.last],
+		(@boot::bigint[])[q.first:q.last], (@number::bigint[])[q.first:q.last])
+		WITH ORDINALITY c (channel, at, boot, number, n)`
+)
 
 // totalsSQL counts like [countRange], but stops at the query's limit.
 const totalsSQL = `SELECT ARRAY(
@@ -207,9 +212,9 @@ const totalsSQL = `SELECT ARRAY(
 					AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 						AND (m.at, m.boot, m.number) > (c.at, c.boot, c.number)) IS NOT false
 					AND ` + newestMain + ` LIMIT ` + countScan + `
-			) m WHERE sender IS DISTINCT FROM q.member LIMIT $9
+			) m WHERE sender IS DISTINCT FROM q.member LIMIT @per_channel
 		) unread LIMIT q.most
-	) FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most)`
+	) FROM ` + totalQueries
 
 // Totals returns a list for each query, with the index of a channel for each unread message. With
 // 100 for most, each channel adds at most 100.
@@ -239,5 +244,8 @@ func totalArgs(queries []TotalQuery, most int) []any {
 		}
 		last = append(last, len(channels))
 	}
-	return []any{members, first, last, limits, channels, read.at, read.boot, read.number, most}
+	return []any{named{
+		"members": members, "first": first, "last": last, "limits": limits, "per_channel": most,
+		"channels": channels, "at": read.at, "boot": read.boot, "number": read.number,
+	}}
 }

@@ -127,7 +127,7 @@ func testLateNotices(t *testing.T, s *store) {
 	pass := func(until int64) {
 		after, err := s.Noticed(ctx, list[0].At-1)
 		require.NoError(t, err)
-		_, err = s.Pass(ctx, postgres.Period{After: after, Until: until}, func(string) bool { return true })
+		_, _, err = s.Pass(ctx, postgres.Period{After: after, Until: until}, func(string) bool { return true })
 		require.NoError(t, err)
 	}
 	now := time.Now()

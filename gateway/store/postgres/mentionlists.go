@@ -12,7 +12,7 @@ import (
 // channel and the thread of each unread mention. Its first step leaves out most channels.
 func countMentionsSQL() string {
 	return `SELECT coalesce(channels, '{}'), coalesce(threads, '{}')
-	FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most), LATERAL (
+	FROM ` + totalQueries + `, LATERAL (
 		SELECT array_agg(n - 1) AS channels, array_agg(about) AS threads FROM (
 			SELECT c.n, unread.about FROM ` + channelsOfTotal + `, LATERAL (
 				SELECT member, channel FROM starling.mentions x
@@ -25,7 +25,7 @@ func countMentionsSQL() string {
 				ORDER BY at DESC, boot DESC, number DESC LIMIT 1
 			) r, LATERAL (
 				SELECT x.about FROM ` + mayBeUnread + `
-				WHERE (x.about = '' OR NOT ` + isReadInThread + `) AND ` + hasMessage + ` LIMIT $9
+				WHERE (x.about = '' OR NOT ` + isReadInThread + `) AND ` + hasMessage + ` LIMIT @per_channel
 			) unread LIMIT q.most
 		) found
 	) found`
@@ -68,18 +68,23 @@ type Mention struct {
 	IsUnread bool
 }
 
-func listMentionsSQL() string {
-	return `SELECT x.at, x.boot, x.number, x.channel, x.mid, x.about, coalesce(s.role, ''), s.is_unread IS true FROM (
-			SELECT * FROM starling.mentions x
-			WHERE (x.member, x.at, x.boot, x.number) < ($1::text, $2::timestamptz, $3::bigint, $4::bigint) AND x.member >= $1
-			ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT $5
-		) x LEFT JOIN LATERAL (
-			SELECT s.role, NOT s.is_hidden AND ` + isUnreadMention + ` AS is_unread
-			FROM (SELECT *, ` + isHidden + ` AS is_hidden FROM (` + membershipOfMention + `) s OFFSET 0) s
-			LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
-			WHERE (x.is_direct OR NOT (s.muted OR s.is_hidden)) AND ` + hasMessage + ` LIMIT 1
-		) s ON true`
-}
+const listMentionsSQL = `WITH page AS (
+		SELECT x AS mention, channel, member, since FROM starling.mentions x
+		WHERE (x.member, x.at, x.boot, x.number) < (@member::text, @at::timestamptz, @boot::bigint, @number::bigint)
+			AND x.member >= @member
+		ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT @limit
+	), rooms AS (
+		SELECT channel, member, since, array_agg(mention) AS mentions FROM page GROUP BY channel, member, since
+	) SELECT x.at, x.boot, x.number, x.channel, x.mid, x.about, coalesce(counted.role, ''), counted.is_unread IS true
+	FROM rooms room
+	LEFT JOIN LATERAL (` + roomOfMentions + `) s ON true
+	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+	CROSS JOIN unnest(room.mentions) x
+	LEFT JOIN LATERAL (
+		SELECT s.role, NOT s.is_hidden AND ` + isUnreadMention + ` AS is_unread
+		WHERE s.role IS NOT NULL AND (x.is_direct OR NOT (s.muted OR s.is_hidden)) AND ` + hasMessage + ` LIMIT 1
+	) counted ON true
+	ORDER BY x.at DESC, x.boot DESC, x.number DESC`
 
 // Mentions returns up to limit of a member's mentions before a position, newest first, including
 // those that don't count. A zero position selects the newest ones.
@@ -89,10 +94,12 @@ func (db *DB) Mentions(ctx context.Context, member string, before message.Positi
 		m    Mention
 	)
 	before = cmp.Or(before, message.Position{At: never})
-	args := []any{member, millis(before.At), boot(before.Boot), int64(before.Number), limit}
+	args := []any{named{
+		"member": member, "at": millis(before.At), "boot": boot(before.Boot), "number": int64(before.Number), "limit": limit,
+	}}
 	err := db.readers.use(ctx, "listing mentions", func(c *conn) error {
 		into := append(intoPosition(&m.Position), &m.Channel, &m.MID, &m.About, &m.Role, &m.IsUnread)
-		return c.query(ctx, listMentionsSQL(), args, into, func() { list = append(list, m) })
+		return c.query(ctx, listMentionsSQL, args, into, func() { list = append(list, m) })
 	})
 	return list, err
 }

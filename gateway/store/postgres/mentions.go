@@ -46,8 +46,10 @@ const mentionTables = `
 // These parts of statements are about a mention x, its membership s, and the read position r of
 // that, which may be missing.
 const (
-	membershipOfMention = `SELECT * FROM starling.memberships s
-		WHERE s.channel = x.channel AND s.member = x.member AND s.since = x.since LIMIT 1`
+	// roomOfMentions finds the membership for some mentions "room", with is_hidden. Grouping
+	// mentions by their membership saves doing that for each.
+	roomOfMentions = `SELECT *, ` + isHidden + ` AS is_hidden FROM starling.memberships s
+		WHERE s.channel = room.channel AND s.member = room.member AND s.since = room.since LIMIT 1`
 	// isReadInThread is the condition that the position in its thread has reached x.
 	isReadInThread = `(SELECT (t.at, t.boot, t.number) >= (x.at, x.boot, x.number) FROM starling.thread_reads t
 		WHERE t.member = x.member AND t.channel = x.channel AND t.about = x.about) IS true`
@@ -55,6 +57,8 @@ const (
 	// isUnreadMention does not look at the message, or at muting and hiding.
 	isUnreadMention = `NOT x.is_read AND CASE WHEN x.about = '' THEN ` + isAfterRead + `
 		ELSE NOT ` + isReadInThread + ` END`
+	// isDueMention is the condition that x deserves a notice, unless its message is deleted.
+	isDueMention = `NOT s.is_hidden AND (x.is_direct OR NOT s.muted) AND ` + isUnreadMention
 	// mayBeUnread lists the mentions x of s that are after r or in a thread, and not marked as read.
 	// Because "" sorts first, one range of the index has both.
 	mayBeUnread = `unnest(CASE WHEN s.muted THEN '{t}' ELSE '{t,f}'::boolean[] END) kind, LATERAL (
@@ -68,11 +72,6 @@ const (
 // don't tell inboxes about replies, so these take the way of a muted room.
 const wakeInboxes = `INSERT INTO starling.membership_changes (added, private, id, channel, member)
 	SELECT true AS added, true AS private, starling.next_change(), channel, member FROM woken GROUP BY channel, member`
-
-// isDueMention returns the SQL condition that a mention x deserves a notice.
-func isDueMention() string {
-	return isUnreadMention + ` AND (x.is_direct OR NOT s.muted) AND NOT ` + isHidden + ` AND ` + hasMessage
-}
 
 // addMentionsSQL takes the arguments of [namedIn]. It only covers rows that this transaction has
 // inserted, which xmin and xmax tell. So an edit adds no mention, and neither does a new archiver
@@ -226,16 +225,21 @@ func (db *DB) ReadThread(ctx context.Context, member, about string, m *message.M
 	})
 }
 
-// clearMentionsSQL treats the room as not muted, or mentions would return once it is not.
-const clearMentionsSQL = `WITH cleared AS (
+// clearMentionsSQL treats the room as not muted, or mentions would return once it is not. It
+// returns whether more may be left.
+const clearMentionsSQL = `WITH cleared AS MATERIALIZED (
 		SELECT place FROM (SELECT member, channel, since, false AS muted FROM (` + givenMembership + `) s) s
-		LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, ` + mayBeUnread + `
+		LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, ` + mayBeUnread + ` LIMIT @limit
 	), woken AS (` + markRead + ` RETURNING channel, member
 	), noted AS (` + wakeInboxes + `)
-	SELECT true`
+	SELECT count(*) = @limit FROM cleared`
 
 // ClearMentions marks all of a member's stored mentions in a channel as read.
-func (db *DB) ClearMentions(ctx context.Context, m Membership) error {
-	_, err := db.changeMembership(ctx, m.Member, clearMentionsSQL, named{"channel": m.Channel, "member": m.Member})
+func (db *DB) ClearMentions(ctx context.Context, m Membership) (err error) {
+	const limit = 5000
+	args := named{"channel": m.Channel, "member": m.Member, "limit": limit}
+	for more := true; more && err == nil; {
+		more, err = db.changeMembership(ctx, m.Member, clearMentionsSQL, args)
+	}
 	return err
 }

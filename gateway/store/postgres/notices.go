@@ -23,17 +23,23 @@ const noticeTable = `
 	COMMENT ON TABLE starling.notices IS 'Notices about unread messages that gateways are about to send';`
 
 const (
-	inPeriod = `SELECT at, boot, number, mid, sender FROM starling.messages m
-		WHERE m.channel = ANY (ARRAY[p.channel]) AND m.at > p.after AND m.at <= p.until AND `
+	// isInPeriod is the condition that a message m belongs to a period p of a channel.
+	isInPeriod = `m.channel = ANY (ARRAY[p.channel]) AND m.at > p.after AND m.at <= p.until`
 	// newestInPeriod finds the newest message of a period p.
-	newestInPeriod = inPeriod + newestMain + ` LIMIT 1`
+	newestInPeriod = `SELECT mid, sender FROM starling.messages m WHERE ` + isInPeriod + ` AND ` + newestMain + ` LIMIT 1`
 	// missedInPeriod finds the newest message of a period p that the member of a membership s has not
 	// sent, unless the member has read it, has muted the room or was added later. The database's clock
 	// sets since, and a gateway's sets at, so the comparison allows for a difference.
-	missedInPeriod = `SELECT * FROM (` + inPeriod + `m.sender IS DISTINCT FROM s.member AND ` + newestMain + ` LIMIT 1) m
-		WHERE NOT s.muted AND s.since <= m.at + interval '5 seconds' AND (m.at > s.caught_up) IS NOT false
+	missedInPeriod = `SELECT * FROM (
+			SELECT at, boot, number, mid FROM starling.messages m
+			WHERE ` + isInPeriod + ` AND m.sender IS DISTINCT FROM s.member AND ` + newestMain + ` LIMIT 1
+		) m WHERE NOT s.muted AND s.since <= m.at + interval '5 seconds' AND (m.at > s.caught_up) IS NOT false
 			AND (SELECT (r.at, r.boot, r.number) >= (m.at, m.boot, m.number) FROM (` + readOfMembership + `) r) IS NOT true`
 )
+
+// passRows limits the messages and mentions of a call of [DB.Pass]. It is large, because each call
+// also goes through the members of all active rooms.
+const passRows = 200_000
 
 // A Period selects messages by their time in Unix milliseconds: Period{1000, 2000} has those from
 // 1001 to 2000.
@@ -42,10 +48,11 @@ type Period struct{ After, Until int64 }
 // Noticed returns the time up to which [DB.Pass] has looked for unread messages, in Unix
 // milliseconds. If none is stored yet, it stores and returns the given one.
 func (db *DB) Noticed(ctx context.Context, first int64) (until int64, err error) {
-	const begin = `INSERT INTO starling.membership_progress AS p (notices) VALUES ($1) ON CONFLICT (one)
-		DO UPDATE SET notices = coalesce(p.notices, $1) RETURNING notices`
+	const begin = `INSERT INTO starling.membership_progress AS p (notices) VALUES (@first) ON CONFLICT (one)
+		DO UPDATE SET notices = coalesce(p.notices, @first) RETURNING notices`
 	err = db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
-		return c.readCommitted(ctx, statement{begin, []any{millis(first)}, []any{(*millis)(&until)}, nil})
+		args := []any{named{"first": millis(first)}}
+		return c.readCommitted(ctx, statement{begin, args, []any{(*millis)(&until)}, nil})
 	})
 	return until, err
 }
@@ -68,61 +75,80 @@ type Queued struct{ Channel, Sender string }
 // another one. Members get a notice if they belonged to the channel by then, and have not read it.
 // They also get one for an unread mention.
 //
-// The period must begin at [DB.Noticed], which moves to its end. Otherwise, Pass fails.
-func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bool) (queued []Queued, err error) {
-	const (
-		active = `SELECT channel FROM (
-				SELECT channel FROM starling.messages WHERE at > $1 AND at <= $2 ORDER BY at OFFSET 0
-			) m GROUP BY channel`
-		queue = `WITH queued AS (
-				INSERT INTO starling.notices AS n (channel, member, after, until)
-				SELECT p.channel, s.member, p.after, p.until
-				FROM (SELECT unnest($3::text[]), $1::timestamptz, $2::timestamptz) p (channel, after, until),
-					LATERAL (` + newestInPeriod + `) m, LATERAL (
-						SELECT member FROM starling.memberships s
-						WHERE s.channel = ANY (ARRAY[p.channel]) AND m.mid IS NOT NULL AND EXISTS (` + missedInPeriod + ` OFFSET 0)
-						ORDER BY s.channel, s.member OFFSET 0
-					) s
-				ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until RETURNING channel
-			) SELECT p.channel, coalesce(m.sender, '')
-			FROM (SELECT channel, $1::timestamptz, $2::timestamptz FROM queued GROUP BY channel) p (channel, after, until),
-				LATERAL (` + newestInPeriod + `) m ORDER BY p.channel`
-		// It comes last, because changes of memberships wait for its lock.
-		advance      = `UPDATE starling.membership_progress SET notices = $2 WHERE notices = $1 RETURNING true`
-		someChannels = 1000
-	)
-	after, until := millis(p.After), millis(p.Until)
+// The period must begin at [DB.Noticed]. Otherwise, Pass fails. That time moves to the result
+// until, which is before the period's end if that has too many messages and mentions for one step.
+func (db *DB) Pass(
+	ctx context.Context, p Period, wanted func(channel string) bool,
+) (until int64, queued []Queued, err error) {
 	err = db.rooms.use(ctx, "looking for unread messages", func(c *conn) error {
-		return c.transaction(ctx, readCommittedMode, func() error {
-			var (
-				channels []string
-				q        Queued
-				isFirst  bool
-			)
-			into := []any{&q.Channel, &q.Sender}
-			err := c.query(ctx, active, []any{after, until}, into[:1], func() { channels = append(channels, q.Channel) })
-			if err != nil {
-				return err
-			}
-			channels = slices.DeleteFunc(channels, func(channel string) bool { return !wanted(channel) })
-			slices.Sort(channels)
-			for some := range slices.Chunk(channels, someChannels) {
-				add := func() { queued = append(queued, q) }
-				list := []statement{{queue, []any{after, until, some}, into, add}}
-				if notifying := db.notifying(some); len(notifying) > 0 {
-					list = append(list, statement{queueMentionsSQL(), []any{after, until, notifying}, into, add})
-				}
-				if err = c.queryAll(ctx, list...); err != nil {
+		return db.strides.pass.Take(ctx, passRows, func(rows int) (found int, err error) {
+			err = c.transaction(ctx, readCommittedMode, func() (err error) {
+				var channels []string
+				if channels, found, err = c.activeChannels(ctx, &p, rows); err != nil {
 					return err
 				}
-			}
-			err = c.query(ctx, advance, []any{after, until}, []any{&isFirst}, nil)
-			if err != nil || isFirst {
+				queued, err = c.queueNotices(ctx, p, slices.DeleteFunc(channels, func(name string) bool { return !wanted(name) }))
 				return err
-			}
-			return failf(ErrUnavailable, "another gateway has made the pass")
+			})
+			return found, err
 		})
 	})
+	return p.Until, queued, err
+}
+
+// activeChannels shortens a period to about some messages and mentions. It returns its channels in
+// order, and the number of these rows.
+func (c *conn) activeChannels(ctx context.Context, p *Period, rows int) (channels []string, found int, err error) {
+	const active = `SELECT channel, max(at), count(*) FROM (
+			SELECT m.channel, m.at FROM starling.messages m
+			LEFT JOIN LATERAL (SELECT FROM starling.mentions x WHERE x.mid = m.mid OFFSET 0) x ON true
+			WHERE m.at > @after AND m.at <= @until ORDER BY m.at FETCH FIRST @rows ROWS WITH TIES
+		) m GROUP BY channel`
+	var (
+		channel      string
+		last, latest millis
+		n            int
+	)
+	args := []any{named{"after": millis(p.After), "until": millis(p.Until), "rows": rows}}
+	err = c.query(ctx, active, args, []any{&channel, &last, &n}, func() {
+		channels, latest, found = append(channels, channel), max(latest, last), found+n
+	})
+	if found >= rows {
+		p.Until = int64(latest)
+	}
+	slices.Sort(channels)
+	return channels, found, err
+}
+
+// queueNotices queues those of a period in some channels, and moves [DB.Noticed] to its end.
+func (c *conn) queueNotices(ctx context.Context, p Period, channels []string) (queued []Queued, err error) {
+	const (
+		// It comes last, because changes of memberships wait for its lock.
+		advance      = `UPDATE starling.membership_progress SET notices = @until WHERE notices = @after RETURNING true`
+		someChannels = 1000
+	)
+	var (
+		q       Queued
+		isFirst bool
+	)
+	after, until := millis(p.After), millis(p.Until)
+	queue := func(sql string, channels []string) statement {
+		args := []any{named{"after": after, "until": until, "channels": channels}}
+		return statement{sql, args, []any{&q.Channel, &q.Sender}, func() { queued = append(queued, q) }}
+	}
+	for some := range slices.Chunk(channels, someChannels) {
+		list := []statement{queue(queueMessagesSQL, some)}
+		if notifying := c.db.notifying(some); len(notifying) > 0 {
+			list = append(list, queue(queueMentionsSQL, notifying))
+		}
+		if err := c.queryAll(ctx, list...); err != nil {
+			return nil, err
+		}
+	}
+	err = c.query(ctx, advance, []any{named{"after": after, "until": until}}, []any{&isFirst}, nil)
+	if err == nil && !isFirst {
+		err = failf(ErrUnavailable, "another gateway has made the pass")
+	}
 	return queued, err
 }
 
@@ -131,32 +157,53 @@ func (db *DB) notifying(channels []string) []string {
 	return slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !db.hintsOf(channel).Mentions })
 }
 
-// queueMentionsSQL queues notices for the unread mentions between $1 and $2 in the channels $3. It
-// returns each channel that has any, with one of their senders.
-func queueMentionsSQL() string {
-	return `WITH due AS MATERIALIZED (
-			SELECT x.channel, x.member, m.sender FROM unnest($3::text[]) p (channel), LATERAL (
-				SELECT mid, sender FROM starling.messages m
-				WHERE m.channel = ANY (ARRAY[p.channel]) AND m.at > $1 AND m.at <= $2 ORDER BY m.channel, m.at OFFSET 0
-			) m, LATERAL (SELECT * FROM starling.mentions x WHERE x.mid = m.mid OFFSET 0) x,
-			LATERAL (` + membershipOfMention + `) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
-			WHERE ` + isDueMention() + `
-		), queued AS (
-			INSERT INTO starling.notices (channel, member, after, until)
-			SELECT channel, member, $1, $2 FROM due GROUP BY channel, member ORDER BY channel, member
-			ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until
-		) SELECT channel, coalesce(max(sender), '') FROM due GROUP BY channel`
-}
+// givenPeriods lists a period p for each of @channels.
+const givenPeriods = `(SELECT unnest(@channels::text[]), @after::timestamptz, @until::timestamptz)
+	p (channel, after, until)`
+
+// queueMessagesSQL queues notices for the unread messages in [givenPeriods]. It returns each
+// channel that has any, with its last sender.
+const queueMessagesSQL = `WITH queued AS (
+		INSERT INTO starling.notices (channel, member, after, until)
+		SELECT p.channel, s.member, p.after, p.until FROM ` + givenPeriods + `, LATERAL (` + newestInPeriod + `) m, LATERAL (
+			SELECT member FROM starling.memberships s
+			WHERE s.channel = ANY (ARRAY[p.channel]) AND m.mid IS NOT NULL AND EXISTS (` + missedInPeriod + ` OFFSET 0)
+			ORDER BY s.channel, s.member OFFSET 0
+		) s
+		ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until RETURNING channel
+	), periods (channel, after, until) AS (
+		SELECT channel, @after, @until FROM queued GROUP BY channel
+	) SELECT p.channel, coalesce(m.sender, '') FROM periods p, LATERAL (` + newestInPeriod + `) m ORDER BY p.channel`
+
+// queueMentionsSQL is like [queueMessagesSQL] for unread mentions. It returns any of their senders.
+const queueMentionsSQL = `WITH rooms AS (
+		SELECT x.channel, x.member, x.since, array_agg(x.mention) AS mentions, max(m.sender) AS sender
+		FROM ` + givenPeriods + `, LATERAL (
+			SELECT mid, sender FROM starling.messages m WHERE ` + isInPeriod + ` AND (m.payload IS NOT NULL) IS true
+			ORDER BY m.channel, m.at OFFSET 0
+		) m, LATERAL (
+			SELECT x AS mention, channel, member, since FROM starling.mentions x WHERE x.mid = m.mid OFFSET 0
+		) x GROUP BY x.channel, x.member, x.since
+	), due AS MATERIALIZED (
+		SELECT room.channel, room.member, room.sender FROM rooms room
+		CROSS JOIN LATERAL (` + roomOfMentions + `) s
+		LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+		WHERE EXISTS (SELECT FROM unnest(room.mentions) x WHERE ` + isDueMention + ` OFFSET 0)
+	), queued AS (
+		INSERT INTO starling.notices (channel, member, after, until)
+		SELECT channel, member, @after, @until FROM due ORDER BY channel, member
+		ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until
+	) SELECT channel, coalesce(max(sender), '') FROM due GROUP BY channel`
 
 // WaitingNotices returns up to limit notices without their content. Channels take turns: the first
 // notice of each comes before any second one. Those that have failed before come last.
 func (db *DB) WaitingNotices(ctx context.Context, limit int) (list []Notice, err error) {
 	const waiting = `SELECT channel, member, attempts, due FROM starling.notices
 		ORDER BY attempts > 0, row_number() OVER (PARTITION BY channel ORDER BY due, after, member), due, after, channel
-		LIMIT $1`
+		LIMIT @limit`
 	var n Notice
 	into := []any{&n.Channel, &n.Member, &n.Attempts, (*millis)(&n.Due)}
-	s := statement{waiting, []any{limit}, into, func() { list = append(list, n) }}
+	s := statement{waiting, []any{named{"limit": limit}}, into, func() { list = append(list, n) }}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error { return c.readCommitted(ctx, s) })
 	return list, err
 }
@@ -196,56 +243,62 @@ type NoticeLease struct {
 	MaxUnread, Bytes int
 }
 
+// leaseSQL makes a notice about the newest mention of its period, or else about the newest message.
+// The UPDATE itself checks due: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
+const leaseSQL = `WITH leased AS (
+		UPDATE starling.notices SET due = @until WHERE due <= @now AND ctid = ANY (ARRAY(
+			SELECT n.ctid FROM unnest(@channels::text[], @members::text[]) c (channel, member), LATERAL (
+				SELECT ctid FROM starling.notices n WHERE n.channel = c.channel AND n.member = c.member LIMIT 1
+			) n
+		)) RETURNING *
+	) SELECT p.channel, p.member, p.until, p.attempts, coalesce(s.role, ''), coalesce(s.data::text, ''),
+		least(u.unread + coalesce(m.about <> '', false)::int, @max_unread::int), coalesce(u.first, m.mid, ''),
+		coalesce(m.mid, ''), m.is_mention IS true, (m.is_mention AND s.muted) IS true,
+		coalesce((SELECT data::text FROM starling.room_data d WHERE d.channel = p.channel), '')
+	FROM leased p
+	LEFT JOIN LATERAL (
+		SELECT *, ` + isHidden + ` AS is_hidden FROM starling.memberships s
+		WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
+	) s ON true
+	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+	LEFT JOIN LATERAL (
+		(
+			SELECT x.at, x.boot, x.number, x.mid, x.about, true AS is_mention FROM starling.mentions x
+			WHERE p.channel = ANY (@notifying::text[]) AND NOT s.is_hidden
+				AND EXISTS (SELECT FROM ` + mayBeUnread + ` LIMIT 1 OFFSET 0)
+				AND x.member = ANY (ARRAY[s.member]) AND x.at > greatest(p.after, @mentions_after) AND x.at <= p.until
+				AND (x.channel = s.channel AND x.since = s.since AND ` + isDueMention + ` AND ` + hasMessage + `) IS true
+			ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT 1
+		) UNION ALL SELECT at, boot, number, mid, '', false FROM (` + missedInPeriod + `) m LIMIT 1
+	) m ON true
+	CROSS JOIN LATERAL (
+		SELECT count(*) AS unread, (array_agg(mid))[1] AS first FROM (
+			SELECT mid FROM (
+				SELECT mid, sender FROM starling.messages x
+				WHERE x.channel = ANY (ARRAY[p.channel])
+					AND x.at BETWEEN greatest(r.at, s.caught_up + interval '1 ms', '-infinity') AND m.at
+					AND ((x.at, x.boot, x.number) > (r.at, r.boot, r.number)) IS NOT false
+					AND ((x.at, x.boot, x.number) <= (m.at, m.boot, m.number)) IS true
+					AND x.about IS NULL AND x.payload IS NOT NULL
+				ORDER BY x.channel, x.at, x.boot, x.number - 0 LIMIT ` + countScan + `
+			) x WHERE sender IS DISTINCT FROM p.member LIMIT @max_unread
+		) x
+	) u ORDER BY p.channel, p.member`
+
 // LeaseNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
 func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Notice, err error) {
-	// The UPDATE itself checks due: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
-	// A notice is about the newest mention of its period, or else about the newest message.
-	take := `WITH leased AS (
-			UPDATE starling.notices SET due = $4 WHERE due <= $3 AND ctid = ANY (ARRAY(
-				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
-					SELECT ctid FROM starling.notices n WHERE n.channel = c.channel AND n.member = c.member LIMIT 1
-				) n
-			)) RETURNING *
-		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.role, ''), coalesce(u.data::text, ''),
-			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, ''), u.is_mention IS true, u.muted IS true,
-			coalesce((SELECT data::text FROM starling.room_data d WHERE d.channel = p.channel), '')
-		FROM leased p LEFT JOIN LATERAL (
-			SELECT least(u.unread + (m.about <> '')::int, $5::int) AS unread, coalesce(u.first, m.mid) AS first,
-				m.mid AS last, m.is_mention, s.role, s.data, s.muted
-			FROM (
-				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
-			) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true CROSS JOIN LATERAL ((
-				SELECT x.at, x.boot, x.number, x.mid, x.about, true AS is_mention FROM starling.mentions x
-				WHERE p.channel = ANY ($6::text[]) AND x.member = ANY (ARRAY[s.member])
-					AND x.at > greatest(p.after, $7) AND x.at <= p.until
-					AND (x.channel = s.channel AND x.since = s.since AND ` + isDueMention() + `) IS true
-				ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT 1
-			) UNION ALL SELECT at, boot, number, mid, '', false FROM (` + missedInPeriod + `) m LIMIT 1) m, LATERAL (
-				SELECT count(*) unread, (array_agg(mid))[1] AS first FROM (
-					SELECT mid FROM (
-						SELECT mid, sender FROM starling.messages x
-						WHERE x.channel = ANY (ARRAY[p.channel])
-							AND x.at BETWEEN greatest(r.at, s.caught_up + interval '1 ms', '-infinity') AND m.at
-							AND ((x.at, x.boot, x.number) > (r.at, r.boot, r.number)) IS NOT false
-							AND ((x.at, x.boot, x.number) <= (m.at, m.boot, m.number)) IS true
-							AND x.about IS NULL AND x.payload IS NOT NULL
-						ORDER BY x.channel, x.at, x.boot, x.number - 0 LIMIT ` + countScan + `
-					) x WHERE sender IS DISTINCT FROM p.member LIMIT $5
-				) x
-			) u
-		) u ON true ORDER BY p.channel, p.member`
 	channels, members := columnsOf(lease.Recipients)
-	args := []any{
-		channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread,
-		db.notifying(channels), millis(lease.MentionsAfter),
-	}
+	args := []any{named{
+		"channels": channels, "members": members, "notifying": db.notifying(channels), "max_unread": lease.MaxUnread,
+		"now": millis(lease.Now), "until": millis(lease.Until), "mentions_after": millis(lease.MentionsAfter),
+	}}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
 		n := Notice{leasedUntil: millis(lease.Until)}
 		into := []any{
 			&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Role, &n.Data, &n.Unread, &n.firstMID, &n.lastMID,
 			&n.IsMention, &n.IsMuted, &n.RoomData,
 		}
-		err := c.readCommitted(ctx, statement{take, args, into, func() {
+		err := c.readCommitted(ctx, statement{leaseSQL, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at
 				n.Unread = 1
 			}
@@ -285,19 +338,21 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	// The lock has its own statement, so that the next one sees what another gateway's pass has added.
 	// It takes the rows in the same order as a pass, to avoid a deadlock.
 	const lock = `SELECT FROM (
-			SELECT * FROM unnest($1::text[], $2::text[]) g (channel, member) ORDER BY channel COLLATE "C", member COLLATE "C"
+			SELECT * FROM unnest(@channels::text[], @members::text[]) g (channel, member)
+			ORDER BY channel COLLATE "C", member COLLATE "C"
 		) g, LATERAL (SELECT FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member FOR UPDATE) n`
 	const settle = `WITH given AS (
-			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
-			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[], $7::timestamptz[])
-				WITH ORDINALITY g (channel, member, until, due, attempts, leased_until, i),
-				LATERAL (SELECT ctid, * FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1) n
-			WHERE n.after < g.until AND (i <= $6 OR n.due = g.leased_until)
+			SELECT g.*, i <= @done AS is_done, n.ctid AS place, n.until > g.until AS extended FROM unnest(
+				@channels::text[], @members::text[], @until::timestamptz[], @due::timestamptz[], @attempts::int[],
+				@leased_until::timestamptz[]
+			) WITH ORDINALITY g (channel, member, until, due, attempts, leased_until, i), LATERAL (
+				SELECT ctid, * FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1
+			) n WHERE n.after < g.until AND (i <= @done OR n.due = g.leased_until)
 		), gone AS (
-			DELETE FROM starling.notices WHERE ctid = ANY (ARRAY(SELECT place FROM given WHERE i <= $6 AND NOT extended))
-		) UPDATE starling.notices n SET due = g.due, attempts = CASE WHEN i > $6 THEN g.attempts ELSE 0 END,
-			after = CASE WHEN i > $6 THEN n.after ELSE g.until END
-		FROM given g WHERE n.ctid = g.place AND (i > $6 OR extended)`
+			DELETE FROM starling.notices WHERE ctid = ANY (ARRAY(SELECT place FROM given WHERE is_done AND NOT extended))
+		) UPDATE starling.notices n SET due = g.due, attempts = CASE WHEN is_done THEN 0 ELSE g.attempts END,
+			after = CASE WHEN is_done THEN g.until ELSE n.after END
+		FROM given g WHERE n.ctid = g.place AND (extended OR NOT is_done)`
 	var (
 		channels, members       []string
 		until, due, leasedUntil []millis
@@ -311,8 +366,12 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 		attempts = append(attempts, n.Attempts)
 		leasedUntil = append(leasedUntil, n.leasedUntil)
 	}
-	args := []any{channels, members, until, due, attempts, len(done), leasedUntil}
+	locking := statement{sql: lock, args: []any{named{"channels": channels, "members": members}}}
+	args := []any{named{
+		"channels": channels, "members": members, "until": until, "due": due, "attempts": attempts,
+		"leased_until": leasedUntil, "done": len(done),
+	}}
 	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: lock, args: args[:2]}, statement{sql: settle, args: args})
+		return c.readCommitted(ctx, locking, statement{sql: settle, args: args})
 	})
 }

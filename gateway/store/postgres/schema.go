@@ -135,6 +135,7 @@ func indexes() []index {
 		{"messages_main", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NOT NULL"},
 		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
 		{"copies_original", "copies", "(original)"},
+		{"mentions_direct", "mentions", "(channel, member, at) WHERE is_direct AND about <> ''"},
 	}
 }
 

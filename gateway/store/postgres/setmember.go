@@ -34,11 +34,20 @@ const newestTime = `(SELECT m.at FROM starling.messages m WHERE m.channel = ANY 
 
 // isHidden is the condition that a membership s is hidden. A deleted message ends that, too, or a
 // room that has returned would vanish again. So does a reply that mentions the member directly.
-const isHidden = `CASE WHEN s.hidden IS NULL THEN false ELSE (
-	SELECT true FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden
-		AND (m.about IS NULL OR (
-			SELECT is_direct FROM starling.mentions named WHERE named.mid = m.mid AND (named.member = s.member) IS true))
-	ORDER BY m.channel, m.at, m.boot, m.number LIMIT 1) IS NULL END`
+// Each of the three has an index, so other replies cost nothing.
+const isHidden = `(s.hidden IS NOT NULL AND (
+		SELECT true FROM starling.messages m
+		WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden AND ` + newestMain + ` LIMIT 1
+	) IS NULL AND (
+		SELECT true FROM starling.messages m
+		WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden AND m.about IS NULL AND m.payload IS NULL
+		ORDER BY m.channel, m.at, m.boot, m.number - 0 LIMIT 1
+	) IS NULL AND (
+		SELECT true FROM starling.mentions named
+		WHERE named.channel = ANY (ARRAY[s.channel]) AND named.member = s.member AND named.at > s.hidden
+			AND named.is_direct AND named.about <> ''
+		ORDER BY named.channel, named.member, named.at LIMIT 1
+	) IS NULL)`
 
 // These are the parts that [setMemberFunction] and [updateMemberFunction] share.
 const (

@@ -1,0 +1,130 @@
+package postgres_test
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// What one member has written does not decide how long the others wait.
+func TestSharedWorkers(t *testing.T) { //nolint:tparallel // the subtests share a server
+	t.Parallel()
+	server := postgrestest.Start(t, "fsync=off", "autovacuum=off", "shared_preload_libraries=pg_stat_statements")
+	server.SQL("CREATE EXTENSION pg_stat_statements")
+	for name, test := range map[string]func(t *testing.T, s *store){
+		"hidden_thread": testAHiddenThreadIsAsCheapAsAMutedOne,
+		"slow_pass":     testAPassThatRunsOutOfTimeGetsShorter,
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := postgres.Config{URL: fixed(server.URL()), Schema: name}
+			s := &store{open(t, cfg), server, cfg}
+			s.Hints = func(string) message.Hints { return message.Hints{Mentions: true, Files: true} }
+			test(t, s)
+		})
+	}
+}
+
+func (s *store) integer(t *testing.T, sql string) int {
+	t.Helper()
+	n, err := strconv.Atoi(s.sql(sql)[0])
+	require.NoError(t, err)
+	return n
+}
+
+// blocksFor returns how many blocks the statements of a function read.
+func (s *store) blocksFor(t *testing.T, fn func()) int {
+	t.Helper()
+	s.sql("SELECT pg_stat_statements_reset()")
+	fn()
+	return s.integer(t, `SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements
+		WHERE query ~ '`+s.cfg.Schema+`"?\.'`)
+}
+
+// timeOut lets a step run out of time while it waits for a table.
+func (s *store) timeOut(t *testing.T, table string, step func(ctx context.Context) error) {
+	t.Helper()
+	do := s.begin(t, "LOCK $."+table)
+	for wait, isLate := 100*time.Millisecond, false; !isLate; wait *= 2 { // until the step has begun in time
+		ctx, cancel := context.WithTimeout(t.Context(), wait)
+		require.ErrorIs(t, step(ctx), context.DeadlineExceeded)
+		cancel()
+		isLate = len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0
+	}
+	require.NoError(t, do("COMMIT"))
+}
+
+func everyRoom(string) bool { return true }
+
+// writeThread writes a message and its replies, which all have one payload.
+func (s *store) writeThread(t *testing.T, channel string, first, replies int, payload string) {
+	t.Helper()
+	var list []message.Message
+	for i := range replies {
+		m := nth(channel, first+1+i)
+		m.From, m.About, m.Payload = "ben", nth(channel, first).MID, []byte(payload)
+		list = append(list, m)
+	}
+	s.write(t, postgres.Batch{Messages: append(list, nth(channel, first))})
+}
+
+func testAHiddenThreadIsAsCheapAsAMutedOne(t *testing.T, s *store) {
+	const replies = 5000
+	ctx, passes, lists := t.Context(), map[string]int{}, map[string]int{}
+	_, err := s.Noticed(ctx, start)
+	require.NoError(t, err)
+	for i, how := range []string{"muted", "hidden"} {
+		first, yes := i*replies, map[string]*bool{how: new(true)}
+		s.sql(fmt.Sprintf("INSERT INTO $.memberships VALUES ('%[1]s', '%[1]s', 'epoch')", how))
+		s.writeThread(t, how, first, 0, "")
+		_, err := s.SetPreferences(ctx, postgres.Membership{Channel: how, Member: how}, yes["muted"], yes["hidden"])
+		require.NoError(t, err)
+		s.writeThread(t, how, first, replies, `{"notify":["`+how+`"]}`)
+
+		period := postgres.Period{After: start + int64(first), Until: start + int64(first+replies)}
+		passes[how] = s.blocksFor(t, func() {
+			until, queued, err := s.Pass(ctx, period, everyRoom)
+			require.NoError(t, err)
+			require.Equal(t, period.Until, until)
+			require.Empty(t, queued)
+		})
+		for range 2 { // the first call also reads the catalog
+			lists[how] = s.blocksFor(t, func() {
+				list, err := s.Mentions(ctx, how, message.Position{}, 250)
+				require.NoError(t, err)
+				require.Len(t, list, 250)
+				require.Empty(t, list[0].Role, "it does not count")
+			})
+		}
+	}
+	t.Log("passes", passes, "lists", lists)
+	require.Less(t, passes["hidden"], passes["muted"]*3/2)
+	require.Less(t, lists["hidden"], lists["muted"]+30)
+}
+
+func testAPassThatRunsOutOfTimeGetsShorter(t *testing.T, s *store) {
+	s.sql("INSERT INTO $.memberships VALUES ('busy', 'eve', 'epoch'), ('quiet', 'zoe', 'epoch')")
+	s.writeThread(t, "busy", 1, 100, `{"notify":["eve"]}`)
+	s.writeThread(t, "quiet", 200, 0, "")
+	period := postgres.Period{After: start, Until: start + 1000}
+	_, err := s.Noticed(t.Context(), period.After)
+	require.NoError(t, err)
+	s.timeOut(t, "notices", func(ctx context.Context) error {
+		_, _, err := s.Pass(ctx, period, everyRoom)
+		return err
+	})
+	steps := 0
+	for ; period.After < period.Until; steps++ {
+		period.After, _, err = s.Pass(t.Context(), period, everyRoom)
+		require.NoError(t, err)
+	}
+	require.Equal(t, 2, steps)
+	require.Equal(t, []string{"eve", "zoe"}, s.sql("SELECT member FROM $.notices ORDER BY 1"))
+}
