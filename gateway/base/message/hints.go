@@ -44,7 +44,7 @@ func (h Hints) Features() (names []string) {
 func (h Hints) Rows(data []byte, isChange bool) int {
 	// A change may remove all hints of a version that is no longer known. Most remove none, and it is
 	// cheaper than adding them.
-	const removedPerRow = 10
+	const removedPerRow = 5
 	rows := 1 + len(data)>>10
 	add := func(most int, fields ...string) {
 		if mayHave(data, fields...) {
