@@ -75,3 +75,42 @@ func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
 		})
 	}
 }
+
+// unusedFiles adds files that no message lists. Max's 250 have been due for longer than Ann's one.
+const unusedFiles = `INSERT INTO starling.files (id, channel, name, size, type, in_bucket, due)
+	SELECT md5(n::text), 'chat:max', '', 1, 'text/plain', true, now() - interval '1 hour' FROM generate_series(1, 250) n
+	UNION ALL SELECT 'ann', 'chat:team', '', 1, 'text/plain', true, now()`
+
+func (r *roomsTest) awaitNumber(want int, sql string) {
+	r.t.Helper()
+	eventually(r.t, func() bool { return r.number(sql) == want }, sql)
+}
+
+func TestARoomOfLongMessagesDoesNotKeepOtherFilesFromBeingDeleted(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withFiles)
+	r.gws[0].Stop()
+	r.db.SQL(unusedFiles + `; INSERT INTO starling.messages SELECT 'm' || n, 'chat:max', now(), 1, n, 'chat', 'max', NULL,
+			to_json(repeat('x', 60000)), 0 FROM generate_series(1, 800) n;
+		CREATE TABLE deleted (n serial, id text);
+		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN INSERT INTO public.deleted (id) VALUES (OLD.id); RETURN NULL; END';
+		CREATE TRIGGER note AFTER DELETE ON starling.files FOR EACH ROW EXECUTE FUNCTION note()`)
+	r.start(1)
+	r.awaitNumber(50, "SELECT count(*) FROM starling.files")
+	require.Equal(t, []string{"ann"}, r.db.SQL("SELECT id FROM deleted ORDER BY n LIMIT 1"))
+	r.db.SQL("UPDATE starling.files SET due = due - interval '1 minute'")
+	r.awaitNumber(0, "SELECT count(*) FROM starling.files")
+}
+
+func TestARoomWhoseFilesCannotBeDeletedWaitsAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes two rounds")
+	}
+	t.Parallel()
+	r := startRooms(t, 1, withFiles)
+	r.db.SQL(unusedFiles + "; ALTER TABLE starling.files ADD CHECK (channel <> 'chat:max' OR NOT is_gone)")
+	r.awaitNumber(0, "SELECT count(*) FROM starling.files WHERE id = 'ann'")
+	r.gws[0].metric(`starling_worker_waiting_rooms{worker="files"} 1`)
+	require.Equal(t, 250, r.number("SELECT count(*) FROM starling.files"), "nothing is dropped")
+}

@@ -1,10 +1,10 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,8 +19,9 @@ const (
 	cleanEvery, restEvery = 10 * time.Second, time.Hour
 	// stepTimeout limits a statement or a request to the bucket.
 	stepTimeout = 10 * time.Second
-	// batch is about how many files a round checks together.
-	batch = 200
+	// A check whose search has taken slowSteps no longer keeps further files waiting, unless there
+	// are maxChecks.
+	slowSteps, maxChecks = 25, 200
 	// A search begins clockSlack before the upload, because messages have the gateways' time.
 	clockSlack = time.Hour
 	// After each step of a search, the database gets idleFactor times as long for other work.
@@ -35,33 +36,48 @@ func (f *Files) Run(ctx context.Context) {
 	h := f.opts.History
 	var recounted time.Time
 	for pause := time.Second; sleep.For(ctx, pause); {
+		isArchiver, more := h.IsArchiver(), false
+		if !isArchiver { // also during an outage: what the checks have seen would be outdated
+			f.checks = nil
+			f.backlog.Note(false)
+		}
 		if !h.HasDatabaseWorkedFor(0) { // the archiver reports that
+			pause = max(pause, time.Second)
 			continue
 		}
-		pause = restEvery
-		isArchiver := h.IsArchiver()
 		if isArchiver {
-			if err := f.clean(ctx); ctx.Err() == nil {
+			var err error
+			if more, err = f.clean(ctx); ctx.Err() == nil {
 				f.cleanupFailure.Note(err)
 			}
+			f.backlog.Note(more || err != nil || len(f.checks) > 0)
 		}
-		if h.AllHints().Files {
-			pause = sleep.ToBeat(cleanEvery)
+		hasRule := h.AllHints().Files
+		if hasRule {
 			mustRecount := isArchiver && f.opts.Now().Sub(recounted) > restEvery
-			if f.watchSpace(ctx, mustRecount) && mustRecount {
+			if mustRecount { // even if it fails, because it cannot get smaller
 				recounted = f.opts.Now()
 			}
+			f.watchSpace(ctx, mustRecount)
+		}
+		switch {
+		case more:
+			pause = 0
+		case hasRule || len(f.checks) > 0:
+			pause = sleep.ToBeat(cleanEvery)
+		default:
+			pause = restEvery
 		}
 	}
 }
 
-// watchSpace reads how much space the files take, and reports whether that has worked.
-func (f *Files) watchSpace(ctx context.Context, recount bool) bool {
+// watchSpace reads how much space the files take.
+func (f *Files) watchSpace(ctx context.Context, recount bool) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	used, err := f.opts.DB.FileSpace(ctx, recount)
 	if err != nil {
-		return false
+		return
 	}
 	f.used.Store(used)
 	if limit := f.opts.Limits.InDatabase; f.opts.Bucket == nil && float64(used) > warnShare*float64(limit) {
@@ -69,83 +85,138 @@ func (f *Files) watchSpace(ctx context.Context, recount bool) bool {
 			sizeText(used), sizeText(limit))
 	}
 	f.space.Note(err)
-	return true
 }
 
-// clean checks all files that are due. One that cannot be deleted does not stop the others.
-func (f *Files) clean(ctx context.Context) (err error) {
-	for more := true; more && err == nil && f.opts.History.IsArchiver(); {
-		var doubtful []postgres.File
-		err = sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) (err error) {
-			doubtful, more, err = f.opts.DB.DoubtfulFiles(ctx, batch)
-			return err
-		})
-		byChannel := make(map[string][]postgres.File)
-		for _, file := range doubtful {
-			byChannel[file.Channel] = append(byChannel[file.Channel], file)
-		}
-		for channel, list := range byChannel {
-			if failure := f.cleanIn(ctx, channel, list); failure != nil {
-				err = failure
+// A check deletes those of a channel's doubtful files that none of its messages lists. The hints
+// are not enough for that, because a gateway with other rules stores messages without them. So it
+// first searches the channel, and then decides about one file in each step.
+type check struct {
+	search postgres.FileSearch
+	files  []postgres.File
+	// uses has a message for each file that the search has found. steps counts the search's steps.
+	uses       map[string]string
+	steps      int
+	isSearched bool
+	// hasFailed is set if its last step has.
+	hasFailed bool
+}
+
+// clean is a round, in which the checks take turns. more is set if its time was not enough.
+func (f *Files) clean(ctx context.Context) (more bool, failure error) {
+	isQuick := func(c *check) bool { return c.steps < slowSteps }
+	moreAreDue := true
+	for end := f.opts.Now().Add(cleanEvery); f.opts.Now().Before(end) && f.opts.History.IsArchiver(); {
+		ready := f.readyChecks()
+		if moreAreDue && len(ready) < maxChecks && !slices.ContainsFunc(ready, isQuick) {
+			var err error
+			if moreAreDue, err = f.addChecks(ctx); err != nil {
+				return false, err
 			}
+			continue
+		}
+		if len(ready) == 0 {
+			return false, failure
+		}
+		for _, c := range ready {
+			err := f.step(ctx, c)
+			switch {
+			case err == nil || errors.Is(err, errObjects): // such a file is due again in a minute
+				c.hasFailed = false
+				f.backlog.Resume(c.search.Channel)
+			case c.hasFailed && ctx.Err() == nil && f.opts.History.HasDatabaseWorkedFor(stepTimeout):
+				f.backlog.PutOff(c.search.Channel, err)
+			default: // by the next round, the archiver knows whether this is an outage
+				c.hasFailed = true
+				return false, err
+			}
+			failure = cmp.Or(err, failure)
 		}
 	}
-	return err
+	return true, failure
 }
 
-// cleanIn deletes those of a channel's files that none of its messages lists.
-func (f *Files) cleanIn(ctx context.Context, channel string, list []postgres.File) error {
-	uses, err := f.search(ctx, channel, list)
+// readyChecks forgets the checks that are done, and returns those that need not wait.
+func (f *Files) readyChecks() []*check {
+	f.checks = slices.DeleteFunc(f.checks, func(c *check) bool { return len(c.files) == 0 })
+	return slices.DeleteFunc(slices.Clone(f.checks), func(c *check) bool { return f.backlog.IsWaiting(c.search.Channel) })
+}
+
+// addChecks begins those of the next files that are due, except in channels that have one.
+func (f *Files) addChecks(ctx context.Context) (more bool, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	var busy []string
+	for _, c := range f.checks {
+		busy = append(busy, c.search.Channel)
+	}
+	doubtful, more, err := f.opts.DB.DoubtfulFiles(ctx, busy)
 	if err != nil {
-		return err
+		return false, err
 	}
-	for i := range list {
-		file := &list[i]
-		failure := sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) error {
-			if mid := uses[file.ID]; mid != "" {
-				return f.opts.DB.AddUse(ctx, file.ID, mid)
-			}
-			return f.remove(ctx, file)
-		})
-		if failure != nil {
-			err = failure
+	byChannel := make(map[string]*check)
+	for _, file := range doubtful {
+		c := byChannel[file.Channel]
+		if c == nil {
+			c = &check{uses: make(map[string]string), isSearched: true}
+			c.search.Channel, c.search.Since = file.Channel, f.opts.Now()
+			byChannel[file.Channel], f.checks = c, append(f.checks, c)
 		}
+		c.files = append(c.files, file)
+		if s := &c.search; file.Type != "" { // no message can give its readers an incomplete file
+			s.Since = slices.MinFunc([]time.Time{s.Since, file.Created.Add(-clockSlack)}, time.Time.Compare)
+			s.IDs, c.isSearched = append(s.IDs, file.ID), false
+		}
+	}
+	return more, nil
+}
+
+// step takes the next step of a check.
+func (f *Files) step(ctx context.Context, c *check) (err error) {
+	if !c.isSearched {
+		return f.search(ctx, c)
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	file := c.files[0]
+	if mid := c.uses[file.ID]; mid != "" {
+		err = f.opts.DB.AddUse(ctx, file.ID, mid)
+	} else {
+		err = f.remove(ctx, &file)
+	}
+	c.files = c.files[1:]
+	if err != nil && !errors.Is(err, errObjects) {
+		c.files = append(c.files, file) // after the others
 	}
 	return err
 }
 
-// search returns a message for each file that has one. The hints are not enough for a deletion,
-// because a gateway with other rules stores messages without them.
-func (f *Files) search(ctx context.Context, channel string, list []postgres.File) (uses map[string]string, _ error) {
-	wanted, since := make(map[string]*postgres.File), f.opts.Now()
-	for i := range list {
-		if file := &list[i]; file.Type != "" {
-			wanted[file.ID] = file
-			since = slices.MinFunc([]time.Time{since, file.Created}, time.Time.Compare)
+// search takes a step of a check's search.
+func (f *Files) search(ctx context.Context, c *check) error {
+	if c.steps == 0 || c.hasFailed {
+		err := sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) error { return f.awaitRows(ctx, c.search.Channel) })
+		if err != nil {
+			return err
 		}
-	}
-	uses = make(map[string]string)
-	if len(wanted) == 0 {
-		return uses, nil
 	}
 	found := func(m *message.Message) {
-		for _, id := range m.Files() {
-			if file := wanted[id]; file != nil && file.IsListedBy(m) {
-				uses[id] = m.MID
+		listed := m.Files()
+		for _, file := range c.files {
+			if file.Type != "" && slices.Contains(listed, file.ID) && file.IsListedBy(m) {
+				c.uses[file.ID] = m.MID
 			}
 		}
 	}
-	s := postgres.FileSearch{Channel: channel, IDs: slices.Collect(maps.Keys(wanted)), Since: since.Add(-clockSlack)}
-	err := sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) error { return f.awaitRows(ctx, channel) })
-	for more := true; more && err == nil && len(uses) < len(wanted); {
-		begin := f.opts.Now()
-		err = sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) (err error) {
-			more, err = f.opts.DB.SearchFiles(ctx, &s, found)
-			return err
-		})
+	begin := f.opts.Now()
+	err := sleep.AtMost(ctx, stepTimeout, func(ctx context.Context) error {
+		more, err := f.opts.DB.SearchFiles(ctx, &c.search, found)
+		c.isSearched = err == nil && (!more || len(c.uses) == len(c.search.IDs))
+		return err
+	})
+	if err == nil {
+		c.steps++
 		sleep.For(ctx, idleFactor*f.opts.Now().Sub(begin))
 	}
-	return uses, err
+	return err
 }
 
 // awaitRows waits until the table has all of a channel's messages so far.
@@ -155,6 +226,9 @@ func (f *Files) awaitRows(ctx context.Context, channel string) error {
 	}
 	return f.opts.History.AwaitArchived(ctx, channel)
 }
+
+// errObjects comes with an error of the bucket, which is no fault of a channel.
+var errObjects = errors.New("deleting from the bucket")
 
 // remove deletes a file, unless it has just got a use.
 func (f *Files) remove(ctx context.Context, file *postgres.File) error {
@@ -166,6 +240,9 @@ func (f *Files) remove(ctx context.Context, file *postgres.File) error {
 		err = errNoBucket
 		if f.opts.Bucket != nil {
 			err = f.opts.Bucket.Delete(ctx, keyIn(file.ID, attempt))
+		}
+		if err != nil {
+			return fmt.Errorf("%w: %w", errObjects, err)
 		}
 	}
 	for more := true; more && err == nil; {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/bucket"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -50,6 +51,9 @@ type Files struct {
 	// bucketFailure is about transfers, and space is set while the database is nearly full.
 	bucketFailure, cleanupFailure, space failure.Tracker
 	errors                               *prometheus.CounterVec
+	backlog                              *worker.Backlog
+	// checks are those that have begun, at most one for each channel. Only [Files.Run] uses them.
+	checks []*check
 }
 
 // New returns the files. It deletes none before [Files.Run].
@@ -70,6 +74,7 @@ func New(opts Options) *Files {
 				float64(opts.Limits.InDatabase))
 		}))
 	}
+	f.backlog = worker.NewBacklog("files", opts.Now, opts.Logger, opts.Registerer)
 	f.errors = meter.NewSet(opts.Registerer, "starling_files_").
 		Counters("errors_total", "Operations on files that the database or the bucket has failed.", "operation")
 	return f

@@ -42,7 +42,7 @@
 //     all channels in the index on the time.
 //   - "(channel, at) < (x, y) AND channel >= x" is a range within one channel. The comparison of
 //     rows starts the scan at the right place, and the plain one ends it.
-//   - "number + 0" and "number - 0" in an order each select a partial index: see [indexes].
+//   - "number + 0", "number - 0" and "number * 1" in an order select partial [indexes].
 //   - "LATERAL (SELECT … LIMIT 1)" looks up one row for each row on its left. The LIMIT keeps the
 //     planner from turning that into a join, which might begin with the other table.
 //   - "OFFSET 0" does the same for any number of rows. It also makes the server compute a

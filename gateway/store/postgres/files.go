@@ -71,8 +71,9 @@ type File struct {
 	IsDropped bool
 }
 
-const fileColumns = `f.id, f.channel, coalesce(f.uploader, ''), f.name, f.size, coalesce(f.type, ''), f.created,
-	f.in_bucket, f.attempt`
+// fileColumns are those of a file f, which may be missing.
+const fileColumns = `coalesce(f.id, ''), coalesce(f.channel, ''), coalesce(f.uploader, ''), coalesce(f.name, ''),
+	coalesce(f.size, 0), coalesce(f.type, ''), coalesce(f.created, 'epoch'), f.in_bucket IS true, coalesce(f.attempt, 0)`
 
 // into returns where to scan [fileColumns].
 func (f *File) into() []any {
@@ -83,14 +84,15 @@ func (f *File) into() []any {
 func (db *DB) FileKey(ctx context.Context, first []byte) (key []byte, err error) {
 	const (
 		read   = `SELECT key FROM starling.file_state`
-		create = `INSERT INTO starling.file_state (key, used) SELECT $1, ` + usedSpace + ` ON CONFLICT DO NOTHING`
+		create = `INSERT INTO starling.file_state (key, used) SELECT @key, ` + usedSpace + ` ON CONFLICT DO NOTHING`
 	)
 	err = db.readers.use(ctx, "reading the key for files", func(c *conn) error {
 		err := c.query(ctx, read, nil, []any{&key}, nil)
 		if err != nil || key != nil {
 			return err
 		}
-		return c.readCommitted(ctx, statement{sql: create, args: []any{first}}, statement{sql: read, into: []any{&key}})
+		return c.readCommitted(ctx, statement{sql: create, args: []any{named{"key": first}}},
+			statement{sql: read, into: []any{&key}})
 	})
 	return key, err
 }
@@ -108,20 +110,23 @@ func (db *DB) ReserveFile(ctx context.Context, f *File, limits FileLimits) (r Re
 	// The lock has its own statement, so that the next one sees all earlier reservations.
 	const lock = `SELECT FROM starling.file_state FOR UPDATE`
 	const reserve = `WITH new AS (
-			SELECT charge, NOT $6 AND charge + (SELECT used FROM starling.file_state) > $8 AS is_over_total,
-				$7::bigint > 0 AND charge + (
+			SELECT charge, NOT @in_bucket AND charge + (SELECT used FROM starling.file_state) > @in_database AS is_over_total,
+				@per_day::bigint > 0 AND charge + (
 					SELECT coalesce(sum(` + chargedSize + `), 0) FROM starling.files
-					WHERE uploader = $3 AND created > now() - interval '1 day'
-				) > $7 AS is_over_daily
-			FROM (SELECT ` + chargedSize + ` AS charge FROM (SELECT $5::bigint AS size) f) f
+					WHERE uploader = @uploader AND created > now() - interval '1 day'
+				) > @per_day AS is_over_daily
+			FROM (SELECT ` + chargedSize + ` AS charge FROM (SELECT @size::bigint AS size) f) f
 		), added AS (
 			INSERT INTO starling.files (id, channel, uploader, name, size, in_bucket, due)
-			SELECT $1, $2, nullif($3, ''), $4, $5, $6, now() + interval '1 hour' FROM new
+			SELECT @id, @channel, nullif(@uploader, ''), @name, @size, @in_bucket, now() + interval '1 hour' FROM new
 			WHERE NOT (is_over_daily OR is_over_total) ON CONFLICT DO NOTHING RETURNING true
 		), counted AS (
-			UPDATE starling.file_state SET used = used + (SELECT charge FROM new) WHERE NOT $6 AND EXISTS (TABLE added)
+			UPDATE starling.file_state SET used = used + (SELECT charge FROM new) WHERE NOT @in_bucket AND EXISTS (TABLE added)
 		) SELECT is_over_daily, is_over_total FROM new`
-	args := []any{f.ID, f.Channel, f.Uploader, f.Name, f.Size, f.InBucket, limits.PerDay, limits.InDatabase}
+	args := []any{named{
+		"id": f.ID, "channel": f.Channel, "uploader": f.Uploader, "name": f.Name, "size": f.Size, "in_bucket": f.InBucket,
+		"per_day": limits.PerDay, "in_database": limits.InDatabase,
+	}}
 	err = db.rooms.use(ctx, "reserving a file", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: lock},
 			statement{sql: reserve, args: args, into: []any{&r.IsOverDaily, &r.IsOverTotal}})
@@ -132,21 +137,21 @@ func (db *DB) ReserveFile(ctx context.Context, f *File, limits FileLimits) (r Re
 const findFileSQL = `SELECT ` + fileColumns + `,
 		(SELECT bool_and(dropped IS NOT NULL) FROM (
 			SELECT dropped FROM starling.file_uses u WHERE u.id = ANY (ARRAY[f.id]) ORDER BY u.id LIMIT 1000) u) IS true
-	FROM starling.files f WHERE id = $1 AND NOT is_gone`
+	FROM starling.files f WHERE id = @id AND NOT is_gone`
 
 // File returns a file. If there is none, the error is [ErrUnknown].
 func (db *DB) File(ctx context.Context, id string) (*File, error) {
 	f := new(File)
 	err := db.readers.use(ctx, "looking up a file", func(c *conn) error {
-		return c.oneRow(ctx, findFileSQL, []any{id}, append(f.into(), &f.IsDropped))
+		return c.oneRow(ctx, findFileSQL, named{"id": id}, append(f.into(), &f.IsDropped)...)
 	})
 	return f, err
 }
 
 // oneRow runs a statement about a file. If it returns no row, the error is [ErrUnknown].
-func (c *conn) oneRow(ctx context.Context, sql string, args, into []any) error {
+func (c *conn) oneRow(ctx context.Context, sql string, args named, into ...any) error {
 	found := false
-	err := c.query(ctx, sql, args, into, func() { found = true })
+	err := c.query(ctx, sql, []any{args}, into, func() { found = true })
 	if err == nil && !found {
 		return failf(ErrUnknown, "the file is gone, or has another upload")
 	}
@@ -157,46 +162,46 @@ func (c *conn) oneRow(ctx context.Context, sql string, args, into []any) error {
 // [MaxAttempts], the error is [ErrUnknown].
 func (db *DB) BeginPut(ctx context.Context, id string) (*File, error) {
 	const begin = `UPDATE starling.files f SET attempt = attempt + 1, due = now() + interval '1 day'
-		WHERE id = $1 AND type IS NULL AND NOT is_gone AND attempt < $2 RETURNING ` + fileColumns
+		WHERE id = @id AND type IS NULL AND NOT is_gone AND attempt < @attempts RETURNING ` + fileColumns
 	f := new(File)
 	err := db.files.use(ctx, "beginning an upload", func(c *conn) error {
-		return c.oneRow(ctx, begin, []any{id, MaxAttempts}, f.into())
+		return c.oneRow(ctx, begin, named{"id": id, "attempts": MaxAttempts}, f.into()...)
 	})
 	return f, err
 }
 
-// isLatestPut is the condition that $2 is the running attempt of the file $1.
-const isLatestPut = `id = $1 AND attempt = $2 AND type IS NULL AND NOT is_gone`
+// isLatestPut is the condition that @attempt is the running one of the file @id.
+const isLatestPut = `id = @id AND attempt = @attempt AND type IS NULL AND NOT is_gone`
 
 const putPartSQL = `INSERT INTO starling.file_parts (id, n, bytes)
-	SELECT id, $3::int, $4::bytea FROM (SELECT id FROM starling.files WHERE ` + isLatestPut + ` FOR SHARE) f
+	SELECT id, @n::int, @bytes::bytea FROM (SELECT id FROM starling.files WHERE ` + isLatestPut + ` FOR SHARE) f
 	ON CONFLICT (id, n) DO UPDATE SET bytes = excluded.bytes RETURNING true`
 
 // PutPart stores the part n of a file, counting from 0. If the file is gone or has a later attempt,
 // the error is [ErrUnknown]. After any error, it may still read the bytes.
 func (db *DB) PutPart(ctx context.Context, f *File, n int, bytes []byte) error {
 	return db.files.use(ctx, "storing a file", func(c *conn) error {
-		return c.oneRow(ctx, putPartSQL, []any{f.ID, f.Attempt, n, bytes}, []any{nil})
+		return c.oneRow(ctx, putPartSQL, named{"id": f.ID, "attempt": f.Attempt, "n": n, "bytes": bytes}, nil)
 	})
 }
 
 // CompletePut stores a file's type, after which its bytes never change. The error is also
 // [ErrUnknown] if a failover has lost some parts.
 func (db *DB) CompletePut(ctx context.Context, f *File) error {
-	const complete = `UPDATE starling.files SET type = $3, due = now() + interval '1 day' WHERE ` + isLatestPut + `
-		AND (in_bucket OR size = (SELECT coalesce(sum(octet_length(bytes)), 0) FROM starling.file_parts WHERE id = $1))
+	const complete = `UPDATE starling.files SET type = @type, due = now() + interval '1 day' WHERE ` + isLatestPut + `
+		AND (in_bucket OR size = (SELECT coalesce(sum(octet_length(bytes)), 0) FROM starling.file_parts WHERE id = @id))
 		RETURNING true`
 	return db.files.use(ctx, "completing an upload", func(c *conn) error {
-		return c.oneRow(ctx, complete, []any{f.ID, f.Attempt, f.Type}, []any{nil})
+		return c.oneRow(ctx, complete, named{"id": f.ID, "attempt": f.Attempt, "type": f.Type}, nil)
 	})
 }
 
-const findPartSQL = `SELECT bytes FROM starling.file_parts WHERE id = $1 AND n = $2`
+const findPartSQL = `SELECT bytes FROM starling.file_parts WHERE id = @id AND n = @n`
 
 // Part returns the part n of a file. If it is gone, the error is [ErrUnknown].
 func (db *DB) Part(ctx context.Context, id string, n int) (bytes []byte, err error) {
 	err = db.files.use(ctx, "reading a file", func(c *conn) error {
-		return c.oneRow(ctx, findPartSQL, []any{id, n}, []any{&bytes})
+		return c.oneRow(ctx, findPartSQL, named{"id": id, "n": n}, &bytes)
 	})
 	return bytes, err
 }

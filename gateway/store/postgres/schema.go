@@ -134,6 +134,7 @@ func indexes() []index {
 		// Each message without about is in one of these two.
 		{"messages_main", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NOT NULL"},
 		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
+		{"messages_edited", "messages", "(channel, at, boot, (number * 1)) WHERE payload IS NOT NULL AND rev > 0"},
 		{"copies_original", "copies", "(original)"},
 		{"mentions_direct", "mentions", "(channel, member, at) WHERE is_direct AND about <> ''"},
 	}

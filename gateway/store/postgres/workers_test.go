@@ -22,6 +22,8 @@ func TestSharedWorkers(t *testing.T) { //nolint:tparallel // the subtests share 
 	for name, test := range map[string]func(t *testing.T, s *store){
 		"hidden_thread": testAHiddenThreadIsAsCheapAsAMutedOne,
 		"slow_pass":     testAPassThatRunsOutOfTimeGetsShorter,
+		"file_search":   testASearchForFilesOnlyReadsItsRoomOnce,
+		"file_hints":    testAFileWithManyHintsIsDecidedInShortSteps,
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := postgres.Config{URL: fixed(server.URL()), Schema: name}
@@ -127,4 +129,65 @@ func testAPassThatRunsOutOfTimeGetsShorter(t *testing.T, s *store) {
 	}
 	require.Equal(t, 2, steps)
 	require.Equal(t, []string{"eve", "zoe"}, s.sql("SELECT member FROM $.notices ORDER BY 1"))
+}
+
+func testASearchForFilesOnlyReadsItsRoomOnce(t *testing.T, s *store) {
+	const longMessages, blocksOfEach = 100, 10
+	s.sql(`ALTER TABLE $.messages ALTER payload SET STORAGE EXTERNAL;
+		INSERT INTO $.messages SELECT 'e' || n, 'other', now(), 1, n, 'm', 'eve', NULL, '1', 1
+			FROM generate_series(1, 20000) n;
+		INSERT INTO $.changes SELECT mid, at, boot, number FROM $.messages;
+		INSERT INTO $.messages SELECT 'l' || n, 'long', now(), 1, n, 'm', 'max', NULL,
+			json_build_object('files', repeat('x', 60000)), 0 FROM generate_series(1, 100) n;
+		INSERT INTO $.messages VALUES ('new', 'team', now(), 1, 1, 'm', 'ann', NULL, '{"files":[{"id":"file7"}]}', 0),
+			('edited', 'team', '2020-01-01', 1, 1, 'm', 'ann', NULL, '{"files":[{"id":"file8"}]}', 1)`)
+	var ids []string
+	for i := range 200 {
+		ids = append(ids, fmt.Sprint("file", i))
+	}
+	search := func(channel string) (found []string, steps, blocks int) {
+		f := postgres.FileSearch{Channel: channel, IDs: ids, Since: time.Now().Add(-time.Hour)}
+		blocks = s.blocksFor(t, func() {
+			for more := true; more; steps++ {
+				var err error
+				more, err = s.SearchFiles(t.Context(), &f, func(m *message.Message) { found = append(found, m.Files()...) })
+				require.NoError(t, err)
+			}
+		})
+		return found, steps, blocks
+	}
+	_, steps, blocks := search("long")
+	require.Greater(t, steps, 6, "a step reads about a megabyte")
+	require.Less(t, blocks, 2*longMessages*blocksOfEach, "each payload is unpacked once")
+	found, _, blocks := search("team")
+	require.Equal(t, []string{"file7", "file8"}, found)
+	require.Less(t, blocks, 50, "the edits of other rooms are not read")
+}
+
+func testAFileWithManyHintsIsDecidedInShortSteps(t *testing.T, s *store) {
+	s.sql(`INSERT INTO $.files (id, channel, name, size, type, in_bucket)
+			SELECT word AS id, word, '', 1, 'text/plain', false FROM unnest('{unused,used,busy}'::text[]) word;
+		INSERT INTO $.file_uses SELECT n, id, now() - interval '1 hour' FROM $.files, generate_series(1, 1000) n;
+		INSERT INTO $.file_uses VALUES ('last', 'used', NULL)`)
+	doubtful := map[string]bool{}
+	for more := true; more; {
+		var (
+			list []postgres.File
+			err  error
+		)
+		before := s.integer(t, "SELECT count(*) FROM $.file_uses")
+		list, more, err = s.DoubtfulFiles(t.Context(), []string{"busy"})
+		require.NoError(t, err)
+		require.Less(t, before-s.integer(t, "SELECT count(*) FROM $.file_uses"), 500)
+		for _, f := range list {
+			doubtful[f.ID] = true
+		}
+	}
+	require.Equal(t, map[string]bool{"unused": true}, doubtful)
+	require.Equal(t, []string{"last"}, s.sql("SELECT mid FROM $.file_uses WHERE id = 'used'"))
+
+	s.sql("UPDATE $.file_uses SET dropped = dropped - interval '1 minute'")
+	list, _, err := s.DoubtfulFiles(t.Context(), nil)
+	require.NoError(t, err)
+	require.Len(t, list, 2, "the busy room's file is due again")
 }
