@@ -49,7 +49,8 @@ const turnRows = 1000
 // latest ones of a channel. Their payloads are left out.
 func (db *DB) TurnsWithKey(ctx context.Context, channel, key string) (list []message.Message, err error) {
 	const find = `SELECT ` + columns + `, NULL::json FROM (
-			SELECT * FROM starling.messages WHERE channel = $1 ORDER BY at DESC, boot DESC, number DESC LIMIT $2
+			SELECT * FROM starling.messages WHERE channel = ANY (ARRAY[$1])
+			ORDER BY channel DESC, at DESC, boot DESC, number DESC LIMIT $2
 		) m WHERE type = $3 AND position($4::bytea IN extra) > 0`
 	args := []any{channel, turnRows, hub.TypeTurn, []byte(dedupe.WithoutBody(key))}
 	var r row
