@@ -67,8 +67,8 @@ func (q *Query) next() (sql string, args []any) {
 	}
 	if q.About != nil && *q.About != "" {
 		return fmt.Sprintf(`about = ANY (ARRAY[`+rowID("$7")+`]) AND channel = $6
-			AND (at, boot, number) %s (p.at, p.boot, p.number)
-			AND %s ORDER BY about %[3]s, at %[3]s, boot %[3]s, number %[3]s`, beyond, filter, order), []any{q.Channel, *q.About}
+			AND (at, boot, %[1]s) %s (p.at, p.boot, p.number) AND %s
+			ORDER BY about %[4]s, at %[4]s, boot %[4]s, %[1]s %[4]s`, number, beyond, filter, order), []any{q.Channel, *q.About}
 	}
 	inChannel := func(number, filter string) string {
 		return fmt.Sprintf(`(channel, at, boot, %[1]s) %s ($6, p.at, p.boot, p.number) AND channel %s $6 AND %s

@@ -38,7 +38,7 @@ func countRelatedSQL() string {
 	FROM unnest($3::text[], $4::bigint[], $5::bigint[]) r (mid, most, wanted), LATERAL (
 		WITH RECURSIVE latest AS MATERIALIZED (
 			SELECT m.mid, type FROM ` + events + `
-			ORDER BY about DESC, at DESC, boot DESC, number DESC LIMIT r.most),
+			ORDER BY about DESC, at DESC, boot DESC, number + 0 DESC LIMIT r.most),
 		types (name, nth) AS (
 			SELECT '' COLLATE "C", 0
 			UNION ALL

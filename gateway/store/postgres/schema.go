@@ -126,6 +126,11 @@ func indexes() []index {
 		{"messages_undeleted", "messages", "(channel, at, boot, (number + 0)) WHERE payload IS NOT NULL"},
 		{"changes_member", "changes", "(member) WHERE member IS NOT NULL"},
 		{"messages_about", "messages", "(about, channel, at, boot, number) WHERE about IS NOT NULL"},
+		// A member can add and delete any number of reactions.
+		{
+			"messages_about_undeleted", "messages",
+			"(about, channel, at, boot, (number + 0)) WHERE about IS NOT NULL AND payload IS NOT NULL",
+		},
 		// No type is empty. The condition keeps statements that lack it from choosing this index.
 		{
 			"messages_types", "messages",
