@@ -78,7 +78,7 @@ serve() {
   set -m
   "$@" </dev/null &
   set +m
-  trap 'kill -INT -- "-$!"; wait "$!"; exit' INT TERM
+  trap 'kill "$!"; wait "$!"; exit' INT TERM
   wait "$!"
   exit
 }
