@@ -20,9 +20,12 @@ func (o *Outbox) confirm(ctx context.Context) {
 		for batch := o.oldest(0); len(batch) > 0; {
 			if o.isSafe(ctx, batch) && o.delete(ctx, batch) {
 				batch = o.oldest(len(batch))
-			} else if !sleep.For(ctx, retryPause) {
+				continue
+			}
+			if !sleep.For(ctx, retryPause) {
 				return
 			}
+			batch = batch[:min(len(batch), len(o.oldest(0)))] // it may have to get smaller
 		}
 	}
 }
@@ -32,7 +35,11 @@ func (o *Outbox) oldest(deleted int) []row {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.pending = o.pending[deleted:]
-	return o.pending[:min(len(o.pending), maxBatch)]
+	n := 0
+	for left := o.deleting.Size(maxCost); n < min(len(o.pending), maxBatch) && left > 0; n++ {
+		left -= o.pending[n].cost
+	}
+	return o.pending[:n]
 }
 
 // isSafe reports whether all connected gateways have the messages, and whether those of channels
@@ -83,13 +90,16 @@ func (o *Outbox) isOutnumbered() bool {
 // their memory before they were stored: then the rows take their place.
 func (o *Outbox) delete(ctx context.Context, batch []row) bool {
 	ids, keep := make([]postgres.OutboxRef, len(batch)), make(map[string]message.Position)
+	cost := 0
 	for i, r := range batch {
-		ids[i] = r.OutboxRef
+		ids[i], cost = r.OutboxRef, cost+r.cost
 		if r.channel != "" && o.opts.Actions.IsKept(r.channel) && !o.opts.IsDeleted(r.channel, r.MID) {
 			keep[r.MID] = r.position
 		}
 	}
-	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error { return o.opts.Table.Delete(ctx, ids, keep) })
+	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+		return o.deleting.Take(ctx, maxCost, func(int) (int, error) { return cost, o.opts.Table.Delete(ctx, ids, keep) })
+	})
 	if err != nil {
 		o.opts.Logger.Warn("published messages remain in the outbox", "messages", len(batch), "error", err)
 	}

@@ -33,6 +33,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
@@ -56,8 +57,9 @@ const (
 	finishTimeout = 2 * time.Second
 	// maxPending limits the rows that were published, but not deleted.
 	maxPending = dedupe.MaxOutboxIDs * 3 / 4
-	// maxBatch limits the rows that are read or deleted together.
-	maxBatch = 1000
+	// maxBatch limits the rows that are read or deleted together. maxCost limits the latter's
+	// [row.cost], in case their messages must be stored, too.
+	maxBatch, maxCost = 1000, 5000
 )
 
 // A Table is the outbox in the database: see [postgres.Outbox].
@@ -126,6 +128,8 @@ type Outbox struct {
 	patience  time.Duration
 	unixMilli int64
 	isLate    bool
+	// reading and deleting are the sizes of the next batches.
+	reading, deleting worker.Stride
 	// published wakes [Outbox.confirm].
 	published chan struct{}
 	// asked ends an idle pause. askedAt is when a gateway last asked for a poll.
@@ -148,6 +152,8 @@ type row struct {
 	// position is where a kept channel lists the message. If the message is not in memory, only the
 	// time is set. Those times never decrease from one row to the next.
 	position message.Position
+	// cost is [message.Hints.Rows].
+	cost int
 }
 
 // New returns an outbox. It does nothing before [Outbox.Run].
@@ -290,13 +296,20 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 		return len(o.queue) > 0, err
 	}
 	o.mu.Lock()
-	batch := firstBatch(o.queue, maxPending-len(o.pending))
+	batch := firstBatch(o.queue, min(maxPending-len(o.pending), o.reading.Size(maxBatch)))
 	o.mu.Unlock()
 	begin := time.Now()
 	reading, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	// Even an empty batch shows whether another gateway should take over.
-	rows, mine, err := o.opts.Table.Read(reading, batch)
+	var (
+		rows []postgres.OutboxRow
+		mine bool
+	)
+	err = o.reading.Take(reading, maxBatch, func(int) (_ int, err error) {
+		rows, mine, err = o.opts.Table.Read(reading, batch)
+		return len(batch), err
+	})
 	if err != nil || !mine {
 		o.queue = nil
 		return false, err
@@ -331,7 +344,7 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 func firstBatch(ids []postgres.OutboxRef, room int) []postgres.OutboxRef {
 	const maxBytes = 1 << 20
 	n := 0
-	for size := 0; n < min(len(ids), room, maxBatch) && size < maxBytes; n++ {
+	for size := 0; n < min(len(ids), room) && size < maxBytes; n++ {
 		size += ids[n].Bytes
 	}
 	return ids[:n]
@@ -367,7 +380,7 @@ func (o *Outbox) look(ctx context.Context) error {
 
 // publish publishes a row's message, unless it is stored or deleted, and has the row deleted.
 func (o *Outbox) publish(d *postgres.OutboxRow) {
-	r := row{OutboxRef: d.OutboxRef}
+	r := row{OutboxRef: d.OutboxRef, cost: message.Hints{Mentions: true, Files: true}.Rows(d.Payload, false)}
 	if !d.Stored && !o.opts.IsDeleted(d.Channel, d.MID) {
 		r.channel = d.Channel
 		if err := o.send(d); err != nil {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
@@ -47,6 +48,8 @@ type world struct {
 	isLocked, deleteFails, isLonely, isUnstored bool
 	// looks counts the calls of Look.
 	looks int
+	// mostRows, unless it is 0, makes a read or a deletion of more rows hang.
+	mostRows int
 }
 
 // A gateway is what surrounds an outbox.
@@ -175,7 +178,17 @@ func (g *gateway) find(id postgres.OutboxRef) (int, bool) {
 	return slices.BinarySearchFunc(g.rows, id.N, func(d postgres.OutboxRow, n int64) int { return cmp.Compare(d.N, n) })
 }
 
-func (g *gateway) Read(_ context.Context, ids []postgres.OutboxRef) (rows []postgres.OutboxRow, mine bool, err error) {
+// hangs reports whether some rows are too many, after it has waited until ctx is done.
+func (w *world) hangs(ctx context.Context, ids []postgres.OutboxRef) bool {
+	return w.mostRows > 0 && len(ids) > w.mostRows && !sleep.For(ctx, time.Hour)
+}
+
+func (g *gateway) Read(
+	ctx context.Context, ids []postgres.OutboxRef,
+) (rows []postgres.OutboxRow, mine bool, err error) {
+	if g.hangs(ctx, ids) {
+		return nil, false, ctx.Err()
+	}
 	mine, err = g.use(func() {
 		for _, id := range ids {
 			if i, found := g.find(id); found {
@@ -189,7 +202,10 @@ func (g *gateway) Read(_ context.Context, ids []postgres.OutboxRef) (rows []post
 	return rows, mine, err
 }
 
-func (g *gateway) Delete(_ context.Context, ids []postgres.OutboxRef, keep map[string]message.Position) error {
+func (g *gateway) Delete(ctx context.Context, ids []postgres.OutboxRef, keep map[string]message.Position) error {
+	if g.hangs(ctx, ids) {
+		return ctx.Err()
+	}
 	w := g.world
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -310,6 +326,18 @@ func TestLargeOutboxIsPublishedOnce(t *testing.T) {
 		for i, got := range w.got {
 			require.Equal(t, fmt.Sprint(i), got)
 		}
+	})
+}
+
+func TestBatchesThatRunOutOfTimeGetSmaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, 1, func(w *world) {
+			w.archiver, w.mostRows, w.isUnstored = 1, 100, true
+			w.add(slices.Repeat([]string{"kept"}, 400)...)
+		})
+		require.Equal(t, "got 400, 400 rows, connected [1]", w.after(time.Minute))
+		w.set(func() { w.isUnstored = false })
+		require.Equal(t, "got 400, 0 rows, connected [1]", w.after(time.Minute))
 	})
 }
 
