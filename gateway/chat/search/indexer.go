@@ -23,6 +23,7 @@ func (s *Search) Run(ctx context.Context) {
 	for pause := time.Second; sleep.For(ctx, pause); {
 		pause = sleep.ToBeat(indexEvery)
 		if !s.opts.History.IsArchiver() || !s.opts.History.HasDatabaseWorkedFor(0) {
+			s.backlog.Note(false)
 			continue
 		}
 		begin := s.opts.Now()
@@ -37,6 +38,7 @@ func (s *Search) Run(ctx context.Context) {
 		}
 		s.failed("index", err)
 		s.indexFailure.Note(err)
+		s.backlog.Note(more || err != nil)
 	}
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/words"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/meter"
@@ -48,6 +49,7 @@ type Search struct {
 	// rules is [postgres.IndexStep.Rules].
 	rules        string
 	indexFailure failure.Tracker
+	backlog      *worker.Backlog
 	errors       *prometheus.CounterVec
 }
 
@@ -67,6 +69,7 @@ func New(opts Options) *Search {
 	s.indexFailure.Messages = failure.Messages{
 		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "messages not indexed", Recovered: "messages indexed again",
 	}
+	s.backlog = worker.NewBacklog("index", opts.Now, opts.Logger, opts.Registerer)
 	s.errors = meter.NewSet(opts.Registerer, "starling_search_").
 		Counters("errors_total", "Searches and steps of the index that the database has failed.", "operation")
 	return s

@@ -793,6 +793,8 @@ func TestDatabaseIsAway(t *testing.T) {
 			"starling_history_partial_total":              5,
 			"starling_history_recoveries_total recovered": 1,
 			"starling_history_replayed_total":             15,
+			"starling_worker_behind_seconds expiry":       0,
+			"starling_worker_waiting_rooms expiry":        0,
 			"starling_history_restarts_total":             0,
 		}, values)
 

@@ -109,7 +109,10 @@ type DB struct {
 	building atomic.Bool
 	// strides are the sizes of the workers' next steps. They only shrink once a step has a
 	// connection, so waiting for one, or for a database that is away, changes nothing.
-	strides   struct{ pass, doubts, parts worker.Stride }
+	strides struct {
+		pass, doubts, parts, index, erasure worker.Stride
+		expiry, reads, openings, hints      worker.Stride
+	}
 	losses    losses
 	lookups   lookups
 	functions functions

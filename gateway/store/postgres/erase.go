@@ -48,23 +48,59 @@ func (db *DB) Delete(ctx context.Context, list []message.Message) error {
 	return db.chores.use(ctx, "deleting messages", func(c *conn) error { return c.delete(ctx, list, "") })
 }
 
-// forgetMember has the steps that delete the read positions and mentions of the member $1. It also
-// makes the member's uploads due, which then only stay if a backend's message lists them.
-const forgetMember = `reads AS (DELETE FROM starling.reads WHERE member = $1),
-	files AS (UPDATE starling.files SET uploader = NULL, due = now() WHERE uploader = $1),
-	threads AS (DELETE FROM starling.thread_reads WHERE member = $1),
-	mentions AS (DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(
-		SELECT ctid FROM starling.mentions WHERE member = ANY (ARRAY[$1]) ORDER BY member, at)))`
+// forgetRows limits the rows of each table in a step of [DB.forget].
+const forgetRows = 2000
 
-// NoteErasure records that a sender's messages up to a time are erased: see [Batch.IsOwn]. The same
-// commit deletes the sender's mentions and read positions.
+// forgetSQL deletes some read positions and mentions of a member, and removes the member from
+// changes and uploads. These become due, and only stay if a backend's message lists them. It
+// returns whether more may be left. If not, it notes the erasure, unless @until is NULL.
+const forgetSQL = `WITH reads AS (
+		DELETE FROM starling.reads WHERE member = @member AND channel = ANY (ARRAY(
+			SELECT channel FROM starling.reads WHERE member = @member LIMIT @rows)) RETURNING true
+	), threads AS (
+		DELETE FROM starling.thread_reads WHERE ctid = ANY (ARRAY(
+			SELECT ctid FROM starling.thread_reads WHERE member = @member LIMIT @rows)) RETURNING true
+	), mentions AS (
+		DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(
+			SELECT ctid FROM starling.mentions WHERE member = ANY (ARRAY[@member]) ORDER BY member, at LIMIT @rows))
+		RETURNING true
+	), files AS (
+		UPDATE starling.files SET uploader = NULL, due = now() WHERE id = ANY (ARRAY(
+			SELECT id FROM starling.files WHERE uploader = @member LIMIT @rows)) RETURNING true
+	), changes AS (
+		UPDATE starling.changes SET member = NULL WHERE (member = @member) IS true AND mid = ANY (ARRAY(
+			SELECT mid FROM starling.changes WHERE member = @member LIMIT @rows)) RETURNING true
+	), step AS (
+		SELECT count(*) >= @rows AS more FROM (
+			TABLE reads UNION ALL TABLE threads UNION ALL TABLE mentions UNION ALL TABLE files UNION ALL TABLE changes
+		) written
+	), noted AS (
+		INSERT INTO starling.erasures AS e SELECT sha256(convert_to(@member, 'UTF8')), @until::timestamptz
+		FROM step WHERE NOT more AND @until IS NOT NULL
+		ON CONFLICT (hash) DO UPDATE SET at = greatest(e.at, excluded.at)
+	) TABLE step`
+
+// forget runs [forgetSQL] until nothing is left. Each step commits, so a call that runs out of time
+// leaves less for the next one, and other work gets the connection in between.
+func (db *DB) forget(ctx context.Context, what, member string, until *millis) (err error) {
+	for more := true; more && err == nil; {
+		err = db.chores.use(ctx, what, func(c *conn) error {
+			return db.strides.erasure.Take(ctx, forgetRows, func(rows int) (int, error) {
+				args := []any{named{"member": member, "until": until, "rows": rows}}
+				// For the transaction, see [conn.execInTime].
+				return rows, c.transaction(ctx, readCommittedMode, func() error {
+					return c.query(ctx, forgetSQL, args, []any{&more}, nil)
+				})
+			})
+		})
+	}
+	return err
+}
+
+// NoteErasure records that a sender's messages up to a time are erased: see [Batch.IsOwn]. The note
+// is only committed with the deletion of the sender's last mentions and read positions.
 func (db *DB) NoteErasure(ctx context.Context, sender string, until time.Time) error {
-	const note = `WITH ` + forgetMember + `
-		INSERT INTO starling.erasures AS e VALUES (sha256(convert_to($1, 'UTF8')), $2)
-		ON CONFLICT (hash) DO UPDATE SET at = greatest(e.at, excluded.at)`
-	return db.chores.use(ctx, "noting an erasure", func(c *conn) error {
-		return c.execInTime(ctx, note, sender, millis(until.UnixMilli()))
-	})
+	return db.forget(ctx, "noting an erasure", sender, new(millis(until.UnixMilli())))
 }
 
 // isErased returns the SQL condition that a member was erased at or after a time.
@@ -96,18 +132,16 @@ func (db *DB) LostErasures(ctx context.Context, noted map[string]time.Time) (los
 // changes. It also deletes the sender's mentions and read positions. A message loses its
 // idempotency key, unless it is already erased in the list: then the row gets the key from there.
 func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) error {
-	const member = `WITH ` + forgetMember + ` UPDATE starling.changes SET member = NULL WHERE member = $1`
+	const what = "erasing a member's messages"
 	erased := make([]message.Message, len(list))
 	for i, m := range list {
 		message.Apply(&m, &message.Message{Change: message.Change{Kind: message.Erase, Rev: m.Change.Rev}})
 		erased[i] = m
 	}
-	return db.chores.use(ctx, "erasing a member's messages", func(c *conn) error {
-		if err := c.delete(ctx, erased, sender); err != nil {
-			return err
-		}
-		return c.execInTime(ctx, member, sender)
-	})
+	if err := db.chores.use(ctx, what, func(c *conn) error { return c.delete(ctx, erased, sender) }); err != nil {
+		return err
+	}
+	return db.forget(ctx, what, sender, nil)
 }
 
 // delete applies the deletions and erasures in a list. If a sender is given, it only changes the

@@ -46,7 +46,8 @@ const noteOldMessagesFunction = `
 		END $function$;`
 
 const (
-	// expireRows is how many messages a step checks, and about how many it deletes.
+	// expireRows is how many messages a step checks. It deletes up to twice as many rows, which
+	// include hints and the parts of long payloads.
 	expireRows = 5000
 	// changesAge is how long the tables changes and erasures keep a row. Only clients that resume
 	// need to know where a change was logged.
@@ -63,16 +64,19 @@ const (
 func (db *DB) ExpireMessages(ctx context.Context, r Retention) (more bool, err error) {
 	var e expiry
 	err = db.chores.use(ctx, "deleting old messages", func(c *conn) error {
-		return c.withPolicy(ctx, r, func(p *policy) (err error) {
-			e = expiry{conn: c, policy: p, keeps: p.keeps()}
-			if more, err = e.follow(ctx); err != nil || more {
+		return db.strides.expiry.Take(ctx, expireRows, func(rows int) (int, error) {
+			err := c.withPolicy(ctx, r, func(p *policy) (err error) {
+				e = expiry{conn: c, policy: p, keeps: p.keeps(), rows: rows}
+				if more, err = e.follow(ctx); err != nil || more {
+					return err
+				}
+				if more, err = e.revisit(ctx); err != nil || more {
+					return err
+				}
+				more, err = e.tidy(ctx)
 				return err
-			}
-			if more, err = e.revisit(ctx); err != nil || more {
-				return err
-			}
-			more, err = e.tidy(ctx)
-			return err
+			})
+			return e.checked, err
 		})
 	})
 	if err == nil {
@@ -92,6 +96,8 @@ type expiry struct {
 	*conn
 	*policy
 	keeps []time.Duration // ascending
+	// rows is [expireRows], or fewer after a timeout. checked counts the messages that it has read.
+	rows, checked int
 	// channels are those in which this step has deleted messages. deleted counts the messages.
 	channels []string
 	deleted  int
@@ -167,27 +173,34 @@ func (e *expiry) revisit(ctx context.Context) (more bool, err error) {
 	return true, err
 }
 
-// sweep checks about [expireRows] messages, the oldest in the period [since, until), and deletes
+// sweep checks about e.rows messages, the oldest in the period [since, until), and deletes
 // those that are too old. It returns where to continue.
 func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, more bool, err error) {
 	const (
 		some = `SELECT channel, min(at), max(at), count(*) FROM (
 				SELECT channel, at FROM starling.messages WHERE at >= $1 AND at < $2 ORDER BY at FETCH FIRST $3 ROWS WITH TIES
 			) m GROUP BY channel`
-		// For the condition on the channel, see [newestMain].
-		remove = `WITH removed AS (
-				DELETE FROM starling.messages WHERE mid = ANY (ARRAY(
-					SELECT old.mid FROM unnest($1::text[], $2::timestamptz[]) e(channel, before), LATERAL (
-						SELECT mid FROM starling.messages m WHERE m.channel = ANY (ARRAY[e.channel]) AND at >= $3 AND at < e.before
-						ORDER BY channel, at LIMIT $4
-					) old LIMIT $4
-				)) RETURNING mid, channel, at, boot, number
+		// "doomed" has a row for each one to delete. A message follows its hints, so it stays if the
+		// limit cuts those off.
+		remove = `WITH doomed AS MATERIALIZED (
+				SELECT old.mid, part.* FROM unnest(@channels::text[], @before::timestamptz[]) e (channel, before), LATERAL (
+					SELECT mid, coalesce(pg_column_size(payload), 0) AS bytes FROM starling.messages m
+					WHERE m.channel = ANY (ARRAY[e.channel]) AND at >= @since AND at < e.before ORDER BY channel, at OFFSET 0
+				) old, LATERAL (
+					SELECT 'mention' AS kind, ctid AS place FROM starling.mentions x WHERE x.mid = old.mid
+					UNION ALL SELECT 'use', ctid FROM starling.file_uses u WHERE u.mid = old.mid AND (dropped IS NULL) IS true
+					UNION ALL SELECT 'message', NULL FROM generate_series(0, old.bytes / 2048) OFFSET 0
+				) part LIMIT @rows
+			), removed AS (
+				DELETE FROM starling.messages WHERE mid = ANY (ARRAY(SELECT mid FROM doomed WHERE kind = 'message'))
+				RETURNING channel, at, boot, number
 			), words AS (` + queueDeleted + `
 			), mentions AS (
-				DELETE FROM starling.mentions WHERE mid = ANY (ARRAY(SELECT mid FROM removed))
+				DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(SELECT place FROM doomed WHERE kind = 'mention'))
 			), uses AS (
-				UPDATE starling.file_uses SET dropped = now() WHERE mid = ANY (ARRAY(SELECT mid FROM removed))
-			) SELECT count(*) FROM removed`
+				UPDATE starling.file_uses SET dropped = now()
+				WHERE ctid = ANY (ARRAY(SELECT place FROM doomed WHERE kind = 'use'))
+			) SELECT count(*), (SELECT count(*) = @rows FROM doomed) FROM removed`
 		spare = `UPDATE starling.retention SET spared = spared + $1`
 	)
 	var (
@@ -197,9 +210,10 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 		first, last         millis
 		n, checked, removed int
 		spared              int
+		isCut               bool
 	)
 	next = since
-	err = e.query(ctx, some, []any{since, until, expireRows}, []any{&channel, &first, &last, &n}, func() {
+	err = e.query(ctx, some, []any{since, until, e.rows}, []any{&channel, &first, &last, &n}, func() {
 		next = max(next, last+1)
 		checked += n
 		keep := e.keep(channel)
@@ -211,18 +225,20 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 			spared += n
 		}
 	})
+	e.checked += checked
+	if err == nil && len(channels) > 0 {
+		e.channels = append(e.channels, channels...)
+		args := named{"channels": channels, "before": limits, "since": since, "rows": 2 * e.rows}
+		err = e.query(ctx, remove, []any{args}, []any{&removed, &isCut}, nil)
+		e.deleted += removed
+	}
+	if isCut { // the next step checks the rest again
+		return since, true, err
+	}
 	if err == nil && spared > 0 {
 		err = e.exec(ctx, spare, spared)
 	}
-	if err == nil && len(channels) > 0 {
-		e.channels = append(e.channels, channels...)
-		err = e.query(ctx, remove, []any{channels, limits, since, 2 * expireRows}, []any{&removed}, nil)
-		e.deleted += removed
-	}
-	if checked > 2*expireRows && removed > 0 { // so many have the same time that some may be left
-		return since, true, err
-	}
-	return next, checked >= expireRows, err
+	return next, checked >= e.rows, err
 }
 
 // tidy deletes what is too old in the other tables. Writes delete old progress themselves, but
@@ -245,7 +261,7 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 				SELECT ctid FROM starling.keys WHERE at < $4 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
 		) SELECT $2 IN ((SELECT count(*) FROM changes), (SELECT count(*) FROM keys))`
 	now := e.db.cfg.Now() // not the database's clock: the times in these rows come from gateways
-	args := []any{now.Add(-changesAge), expireRows, now, now.Add(-keysAge)}
+	args := []any{now.Add(-changesAge), e.rows, now, now.Add(-keysAge)}
 	err = e.query(ctx, remove, args, []any{&more}, nil)
 	return more, err
 }
@@ -261,14 +277,14 @@ func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Re
 			USING unnest($1::text[], $2::text[], $3::timestamptz[]) old(member, channel, before)
 			WHERE r.member = ANY (ARRAY[old.member]) AND r.channel = old.channel AND r.at < old.before`
 	)
-	checked := 0
-	step := func(c *conn, p *policy) error {
+	checked, isLast := 0, false
+	step := func(c *conn, p *policy, rows int) error {
 		var (
 			members, channels []string
 			limits            []millis
 			at                millis
 		)
-		args := []any{after.Member, after.Channel, expireReads}
+		args := []any{after.Member, after.Channel, rows}
 		err := c.query(ctx, some, args, []any{&next.Member, &next.Channel, &at}, func() {
 			checked++
 			age := p.keep(next.Channel)
@@ -279,18 +295,21 @@ func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Re
 				limits = append(limits, limit)
 			}
 		})
+		isLast = checked < rows
 		if err != nil || len(members) == 0 {
 			return err
 		}
 		return c.exec(ctx, remove, members, channels, limits)
 	}
 	err = db.chores.use(ctx, "deleting old read positions", func(c *conn) error {
-		return c.withPolicy(ctx, r, func(p *policy) error { return step(c, p) })
+		return db.strides.reads.Take(ctx, expireReads, func(rows int) (int, error) {
+			return rows, c.withPolicy(ctx, r, func(p *policy) error { return step(c, p, rows) })
+		})
 	})
 	switch {
 	case err != nil:
 		return after, err
-	case checked < expireReads:
+	case isLast:
 		return Read{}, nil
 	default:
 		return next, nil

@@ -121,7 +121,9 @@ func (db *DB) SweepHints(ctx context.Context, s *HintSweep) (more bool, err erro
 	sql := fmt.Sprintf(sweep, t.name, strings.Join(t.key, ", "), strings.Join(params, ", "), t.isDead, t.action)
 	var last []string
 	err = db.upkeep.use(ctx, "deleting outdated hints", func(c *conn) error {
-		return c.query(ctx, sql, []any{after, rows}, []any{&last}, nil)
+		return db.strides.hints.Take(ctx, rows, func(rows int) (int, error) {
+			return rows, c.query(ctx, sql, []any{after, rows}, []any{&last}, nil)
+		})
 	})
 	if err != nil {
 		return false, err

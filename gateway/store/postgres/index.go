@@ -23,10 +23,11 @@ import (
 const (
 	// LateAfter is the age from which a write queues its messages. [IndexStep.Until] must be earlier.
 	LateAfter = time.Second
-	// indexRows is how many messages a step takes from each source.
+	// indexRows is how many messages a step takes from each source, and how many kB of them it reads.
+	// It queues the rest.
 	indexRows = 1000
-	// A step reads payloadRows messages at a time, and queues the rest once it has had indexBytes.
-	payloadRows, indexBytes = 100, 1 << 20
+	// payloadRows is how many messages it reads at a time.
+	payloadRows = 100
 )
 
 // queueDeleted is a step that queues the rows of "removed", if their channel has an index.
@@ -88,10 +89,11 @@ func (db *DB) Index(ctx context.Context, step *IndexStep) (more bool, err error)
 		if err != nil || !hasWork {
 			return err
 		}
-		return c.transaction(ctx, readCommittedMode, func() error {
-			x := indexing{conn: c, IndexStep: step}
-			defer func() { more = x.more }()
-			return x.run(ctx)
+		return db.strides.index.Take(ctx, indexRows, func(rows int) (int, error) {
+			x := indexing{conn: c, IndexStep: step, rows: rows}
+			err := c.transaction(ctx, readCommittedMode, func() error { return x.run(ctx) })
+			more = x.more
+			return rows, err
 		})
 	})
 	return more && err == nil, err
@@ -101,6 +103,8 @@ func (db *DB) Index(ctx context.Context, step *IndexStep) (more bool, err error)
 type indexing struct {
 	*conn
 	*IndexStep
+	// rows is [indexRows], or fewer after a timeout.
+	rows  int
 	state indexState
 	// places are those to index again. more is set if a source has further ones.
 	places []Place
@@ -167,7 +171,7 @@ func (x *indexing) follow(ctx context.Context) error {
 		latest [3]millis
 	)
 	until := max(millis(x.Until), x.state.until) // a clock may have been set back
-	args := []any{named{"since": x.state.until, "until": until, "rows": indexRows}}
+	args := []any{named{"since": x.state.until, "until": until, "rows": x.rows}}
 	err := x.query(ctx, sources, args, append([]any{&source, &at}, p.into()...), func() {
 		counts[source]++
 		latest[source] = max(latest[source], at)
@@ -176,7 +180,7 @@ func (x *indexing) follow(ctx context.Context) error {
 		}
 	})
 	for source, n := range counts {
-		if n >= indexRows {
+		if n >= x.rows {
 			until, x.more = min(until, latest[source]), true
 		}
 	}
@@ -190,33 +194,41 @@ func (x *indexing) continuePass(ctx context.Context) error {
 		next = `SELECT channel, at, boot, number FROM starling.messages
 			WHERE (channel, at, boot, number) > (@channel, @at, @boot, @number)
 			ORDER BY channel, at, boot, number LIMIT @rows`
-		drop = `DELETE FROM starling.search_blocks WHERE channel = ANY (@channels)`
+		drop = `WITH dropped AS (
+			DELETE FROM starling.search_blocks WHERE ctid = ANY (ARRAY(
+				SELECT ctid FROM starling.search_blocks WHERE channel = ANY (@channels) LIMIT @rows)) RETURNING true
+		) SELECT count(*) = @rows FROM dropped`
 	)
 	s := &x.state
 	if s.isComplete || x.more { // or the queue could grow to all messages
 		return nil
 	}
 	var (
-		p      = &s.pass
+		p      = s.pass
+		places []Place
 		others []string
 		count  int
+		isCut  bool
 	)
-	args := []any{p.args(named{"rows": indexRows})}
+	args := []any{p.args(named{"rows": x.rows})}
 	err := x.query(ctx, next, args, p.into(), func() {
 		count++
 		if x.IsSearched(p.Channel) {
-			x.places = append(x.places, *p)
+			places = append(places, p)
 		} else {
 			others = append(others, p.Channel)
 			p.Position = message.Position{At: never, Number: math.MaxInt64} // skips the rest of the channel
 		}
 	})
-	s.isComplete = count < indexRows
-	x.more = x.more || !s.isComplete
-	if err != nil || len(others) == 0 {
-		return err
+	if err == nil && len(others) > 0 {
+		args := []any{named{"channels": slices.Compact(others), "rows": x.rows}}
+		err = x.query(ctx, drop, args, []any{&isCut}, nil)
 	}
-	return x.exec(ctx, drop, named{"channels": slices.Compact(others)})
+	if !isCut { // otherwise, the next step deletes more blocks
+		s.pass, s.isComplete, x.places = p, count < x.rows, append(x.places, places...)
+	}
+	x.more = !s.isComplete
+	return err
 }
 
 // read passes the messages at the places to Add. If they are too long for one step, each channel
@@ -232,10 +244,10 @@ func (x *indexing) read(ctx context.Context) error {
 		payload    []byte
 	)
 	all := inTurns(x.places)
-	for done < len(all) && size < indexBytes {
-		some := all[done:min(len(all), done+payloadRows)]
+	for done < len(all) && size < x.rows<<10 {
+		some := all[done:min(len(all), done+min(payloadRows, x.rows))]
 		err := x.query(ctx, payloads, placeArgs(some, nil), []any{&payload}, func() {
-			if size < indexBytes {
+			if size < x.rows<<10 {
 				x.Add(done, payload)
 				done, size = done+1, size+len(payload)
 			}

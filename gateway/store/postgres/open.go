@@ -20,7 +20,9 @@ func (db *DB) OpenRows(ctx context.Context, limit int) (list []message.Message, 
 		ORDER BY at + interval '0' LIMIT $1`
 	var r row
 	err = db.chores.use(ctx, "reading open messages", func(c *conn) error {
-		return c.query(ctx, find, []any{limit}, r.into(), func() { list = append(list, r.message()) })
+		return db.strides.openings.Take(ctx, limit, func(limit int) (int, error) {
+			return limit, c.query(ctx, find, []any{limit}, r.into(), func() { list = append(list, r.message()) })
+		})
 	})
 	return list, err
 }

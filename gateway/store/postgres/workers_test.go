@@ -22,6 +22,9 @@ func TestSharedWorkers(t *testing.T) { //nolint:tparallel // the subtests share 
 	for name, test := range map[string]func(t *testing.T, s *store){
 		"hidden_thread": testAHiddenThreadIsAsCheapAsAMutedOne,
 		"slow_pass":     testAPassThatRunsOutOfTimeGetsShorter,
+		"expiry":        testExpiryIsBoundedByRowsAndGetsSmaller,
+		"erasure":       testAnErasureKeepsWhatItHasDone,
+		"index":         testTheIndexTakesSmallerStepsAfterATimeout,
 		"file_search":   testASearchForFilesOnlyReadsItsRoomOnce,
 		"file_hints":    testAFileWithManyHintsIsDecidedInShortSteps,
 	} {
@@ -190,4 +193,78 @@ func testAFileWithManyHintsIsDecidedInShortSteps(t *testing.T, s *store) {
 	list, _, err := s.DoubtfulFiles(t.Context(), nil)
 	require.NoError(t, err)
 	require.Len(t, list, 2, "the busy room's file is due again")
+}
+
+func testExpiryIsBoundedByRowsAndGetsSmaller(t *testing.T, s *store) {
+	const hints = "SELECT (SELECT count(*) FROM $.mentions) + (SELECT count(*) FROM $.file_uses WHERE dropped IS NULL)"
+	k := keeps{"room": time.Hour}
+	s.expire(t, k)
+	s.insert(300, "'room'", "now() - interval '1 day' + n * interval '1 s'")
+	s.sql(`INSERT INTO $.mentions SELECT mid, n, channel, at, '', at, boot, number, true, false
+			FROM $.messages, generate_series(1, 50) n;
+		INSERT INTO $.file_uses SELECT mid, n FROM $.messages, generate_series(1, 50) n`)
+	step := func(ctx context.Context) error {
+		_, err := s.ExpireMessages(ctx, k.retention())
+		return err
+	}
+	removed := func() int {
+		before := s.integer(t, hints)
+		require.NoError(t, step(t.Context()))
+		return before - s.integer(t, hints)
+	}
+	require.InDelta(t, 10_000, removed(), 200)
+	s.timeOut(t, "mentions", step)
+	require.Less(t, removed(), 2500)
+	s.pass(t, k.retention())
+	require.Zero(t, s.integer(t, hints+" + (SELECT count(*) FROM $.messages)"))
+}
+
+func testAnErasureKeepsWhatItHasDone(t *testing.T, s *store) {
+	s.sql(`INSERT INTO $.mentions SELECT n, 'ann', 'room', now(), '', 'epoch'::timestamptz + n * interval '1 s', 1, n, true,
+		false FROM generate_series(1, 5000) n`)
+	do := s.begin(t, "SELECT FROM $.mentions WHERE number = 5000 FOR UPDATE")
+	ctx, cancel := context.WithCancel(t.Context())
+	failed := make(chan error, 1)
+	go func() { failed <- s.NoteErasure(ctx, "ann", time.Now()) }()
+	eventually(t, func() bool { return len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	cancel()
+	require.Error(t, <-failed)
+	require.NoError(t, do("COMMIT"))
+	require.Less(t, s.integer(t, "SELECT count(*) FROM $.mentions"), 2500)
+	require.Zero(t, s.integer(t, "SELECT count(*) FROM $.erasures"), "it is not complete")
+
+	require.NoError(t, s.NoteErasure(t.Context(), "ann", time.Now()))
+	require.Zero(t, s.integer(t, "SELECT count(*) FROM $.mentions"))
+	require.Equal(t, 1, s.integer(t, "SELECT count(*) FROM $.erasures"))
+}
+
+func testTheIndexTakesSmallerStepsAfterATimeout(t *testing.T, s *store) {
+	s.insert(600, "'room'", "now() - interval '1 day' + n * interval '1 s'")
+	s.insert(1, "'unsearched'", "now() - interval '1 day'")
+	s.sql(`INSERT INTO $.search_blocks SELECT 'unsearched', now(), 1, n, '', '' FROM generate_series(1, 2500) n`)
+	indexed := map[postgres.Place]bool{}
+	step := &postgres.IndexStep{
+		Rules: "rules", IsSearched: func(channel string) bool { return channel == "room" }, Until: time.Now().UnixMilli(),
+		Add: func(int, []byte) {},
+		Merge: func(places []postgres.Place, _ []postgres.Block) []postgres.Block {
+			for _, p := range places {
+				indexed[p] = true
+			}
+			return nil
+		},
+	}
+	s.timeOut(t, "search_blocks", func(ctx context.Context) error {
+		_, err := s.Index(ctx, step)
+		return err
+	})
+	var counts []int
+	for more := true; more; counts = append(counts, len(indexed)) {
+		var err error
+		more, err = s.Index(t.Context(), step)
+		require.NoError(t, err)
+	}
+	require.LessOrEqual(t, counts[0], 250)
+	require.Positive(t, counts[0])
+	require.Len(t, indexed, 600)
+	require.Zero(t, s.integer(t, "SELECT count(*) FROM $.search_blocks"))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -120,6 +121,7 @@ func New(cfg Config) *Archiver {
 		registerer = cfg.Registerer
 		cfg.Registerer.MustRegister(postgres.BehindGauge("messages", cfg.Log.Behind))
 	}
+	a.maintenance.expiring = worker.NewBacklog("expiry", time.Now, cfg.Logger, registerer)
 	set := meter.NewSet(registerer, "starling_archive_")
 	a.written = set.Counter("messages_total", "Messages that this gateway has written to the archive.")
 	a.seconds = set.Histogram("write_seconds", "Time that the archive took to store a batch of messages.",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -39,6 +40,9 @@ type maintenance struct {
 	savedUpTo atomic.Uint64
 	// loadedGap is the time of the last gap whose keys [Archiver.loadExternalKeys] has loaded.
 	loadedGap time.Time
+	// expiring is the backlog of old messages, and saving the size of the next batch of marks.
+	expiring *worker.Backlog
+	saving   worker.Stride
 
 	// turn is held while marks are saved, and protects the rest.
 	turn chan struct{}
@@ -104,7 +108,9 @@ func (a *Archiver) runMaintenance(ctx context.Context) {
 	)
 	expiries := []expiry{
 		{every: expireEvery, step: func(ctx context.Context) (more bool, err error) {
-			return a.cfg.DB.ExpireMessages(ctx, retention)
+			more, err = a.cfg.DB.ExpireMessages(ctx, retention)
+			a.maintenance.expiring.Note(more || err != nil)
+			return more, err
 		}},
 		{every: openEvery, step: func(ctx context.Context) (more bool, err error) {
 			rows, err := a.cfg.DB.OpenRows(ctx, openRows)
@@ -131,6 +137,7 @@ func (a *Archiver) runMaintenance(ctx context.Context) {
 		}
 		pause = sleep.ToBeat(saveEvery)
 		if !a.IsArchiver() {
+			a.maintenance.expiring.Note(false)
 			continue
 		}
 		a.Count(a.loadExternalKeys(ctx))
@@ -234,9 +241,11 @@ func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 		row = postgres.Read{Member: m.Name, Channel: m.Channel, MID: m.Value.MID, Position: m.Value.Position}
 		return row, a.cfg.Log.IsKept(m.Channel)
 	}
-	deletionsErr := saveBatch(ctx, a.cfg.Deletions, &after.deletions, own, a.cfg.DB.Delete, deletionRow)
-	readsErr := saveBatch(ctx, a.cfg.Reads, &after.reads, own, saveReads, readRow)
-	err := errors.Join(deletionsErr, readsErr)
+	err := a.maintenance.saving.Take(ctx, saveBytes, func(bytes int) (int, error) {
+		deletionsErr := saveBatch(ctx, a.cfg.Deletions, &after.deletions, bytes, own, a.cfg.DB.Delete, deletionRow)
+		readsErr := saveBatch(ctx, a.cfg.Reads, &after.reads, bytes, own, saveReads, readRow)
+		return bytes, errors.Join(deletionsErr, readsErr)
+	})
 	a.Count(err)
 	return err
 }
@@ -265,10 +274,10 @@ func (a *Archiver) saveReads(ctx context.Context, list []postgres.Read) (further
 // saveBatch converts the next marks of a table to rows, and saves those that rowOf wants. Unless
 // that fails, it advances after past all of them.
 func saveBatch[V marks.Value[V], Row any](
-	ctx context.Context, t *marks.Table[V], after *uint64, own bool,
+	ctx context.Context, t *marks.Table[V], after *uint64, bytes int, own bool,
 	save func(context.Context, []Row) error, rowOf func(marks.Mark[V]) (row Row, wanted bool),
 ) error {
-	list, next := t.After(*after, saveBytes, own)
+	list, next := t.After(*after, bytes, own)
 	var rows []Row
 	for _, m := range list {
 		row, wanted := rowOf(m)
