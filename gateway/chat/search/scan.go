@@ -204,8 +204,8 @@ func (x *scan) sortCandidates() {
 	}
 }
 
-// verify reads the candidates down to the horizon, and adds those that match. If the page ends among
-// them, it sets the reply's cursor, and returns true.
+// verify reads the candidates down to the horizon, and adds those that match. If the page ends
+// among them, it sets the reply's cursor, and returns true.
 func (x *scan) verify(ctx context.Context) (isFull bool, _ error) {
 	for len(x.candidates) > 0 && x.candidates[0].Compare(x.horizon) >= 0 {
 		n := min(len(x.candidates), x.limit-len(x.reply.Messages)+x.read/4) // more if many did not match
