@@ -120,7 +120,7 @@ func (c comparison) withFailures(all []cause) []cause {
 		if isAbsent(g) {
 			continue
 		}
-		for _, d := range g.Reading.Needs() {
+		for _, d := range g.Reading.Dependencies {
 			switch i := slices.IndexFunc(all, func(known cause) bool { return known.Name == d.Name }); {
 			case d.Error == "" || d.Name == gateways.Origins:
 			case i >= 0:
@@ -159,7 +159,7 @@ func (c comparison) isOver(known cause) bool {
 	// Real use never proves a keep, but a gateway reviews changed history rules when it starts.
 	hasOtherRules := known.History != 0 && known.History != c.history()
 	return !known.InUse || hasOtherRules || slices.ContainsFunc(c.fresh, func(g gateways.Observation) bool {
-		isRemoved := g.Reading.Dependencies != nil && g.Reading.Need(known.Name) == nil
+		isRemoved := g.Reading.Need(known.Name) == nil
 		return isRemoved || g.Reading.HasProven(known.Name)
 	})
 }
@@ -181,7 +181,7 @@ func (c comparison) failure(name string) *gateways.Dependency {
 func (c comparison) silent() string {
 	isPending := func(d gateways.Dependency) bool { return d.Pending }
 	for _, g := range c.fresh {
-		if isAbsent(g) || slices.ContainsFunc(g.Reading.Needs(), isPending) {
+		if isAbsent(g) || slices.ContainsFunc(g.Reading.Dependencies, isPending) {
 			return g.Pod
 		}
 	}

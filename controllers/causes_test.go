@@ -17,7 +17,7 @@ import (
 	"github.com/starling-realtime/starling/controllers/scaling"
 )
 
-// tokens returns what a gateway says about its clients' tokens. It is empty for those of 570d626c.
+// tokens returns what a gateway says about its clients' tokens.
 func tokens(use string) needs { return needs{{Name: "auth.jwt", Optional: true, Use: use}} }
 
 func refusing(use string) needs {
@@ -152,7 +152,7 @@ func TestAnotherTemplateInheritsAHold(t *testing.T) {
 		"the keep is still missing":   {removed, otherRules, removed, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := upgrading(t, slices.Concat(tokens(gateways.UseWorking), keep("", "")), test.first)
+			f := upgrading(t, slices.Concat(tokens(gateways.UseWorking), keep(gateways.UseUnknown, "")), test.first)
 			require.True(t, f.paused())
 			f.tryAnother(test.change, test.then)
 			require.Equal(t, test.stays, held(f.deployment()))
@@ -192,23 +192,6 @@ func TestAHoldForExpiredTokensEndsWithThem(t *testing.T) {
 	require.True(t, f.paused())
 	f.reports(tokens(gateways.UseUnknown), "d")
 	require.False(t, f.paused())
-}
-
-func TestHoldsOfEarlierGatewaysOutlastTheirEvidence(t *testing.T) {
-	const keep = "storage.postgres/keep"
-	for name, endsWithClients := range map[string]bool{"auth.jwt": true, keep: false} {
-		t.Run(name, func(t *testing.T) {
-			f := upgrading(t, needs{{Name: name}}, needs{fails(name, 60)})
-			require.True(t, f.paused())
-			f.reports(needs{{Name: name}}, "d")
-			f.now = f.now.Add(25 * time.Hour)
-			require.True(t, f.paused())
-			r := *f.readings["d"]
-			r.Connections, f.readings["d"] = 5, &r
-			f.now = f.now.Add(gateways.PublishEvery)
-			require.Equal(t, !endsWithClients, f.paused())
-		})
-	}
 }
 
 // The pods differ only in their ReplicaSet, which the operator must still know.

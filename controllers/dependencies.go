@@ -20,7 +20,7 @@ func diagnoseDependencies(all []gateways.Observation) []Fault {
 		if o.Reading == nil || o.Terminating {
 			continue
 		}
-		for _, d := range o.Reading.Needs() {
+		for _, d := range o.Reading.Dependencies {
 			if d.KeepsFailing() && d.FailingSeconds > longest[d.Name].FailingSeconds {
 				longest[d.Name] = d
 			}
@@ -84,7 +84,7 @@ func unmet(o *observation) string {
 			}
 			continue
 		}
-		for _, d := range g.Reading.Needs() {
+		for _, d := range g.Reading.Dependencies {
 			switch {
 			case d.Optional:
 			case d.Fails():
@@ -105,7 +105,7 @@ func unmetFaults(o *observation) (faults []Fault) {
 		if g.Reading == nil {
 			continue
 		}
-		for _, d := range g.Reading.Needs() {
+		for _, d := range g.Reading.Dependencies {
 			if d.KeepsFailing() && !d.Optional {
 				faults = append(faults, faultOf(d))
 			}
@@ -117,7 +117,7 @@ func unmetFaults(o *observation) (faults []Fault) {
 // anyFailure reports whether a gateway cannot use a dependency.
 func anyFailure(all []gateways.Observation) bool {
 	return slices.ContainsFunc(all, func(g gateways.Observation) bool {
-		return g.Reading != nil && slices.ContainsFunc(g.Reading.Needs(), func(d gateways.Dependency) bool {
+		return g.Reading != nil && slices.ContainsFunc(g.Reading.Dependencies, func(d gateways.Dependency) bool {
 			return d.Error != ""
 		})
 	})

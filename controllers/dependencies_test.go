@@ -25,6 +25,14 @@ func fails(name string, seconds float64) gateways.Dependency {
 	}
 }
 
+// database returns what a gateway says about its database. Without a problem, it works.
+func database(problem string, seconds float64) needs {
+	return needs{{
+		Name: "storage.postgres", Reason: ReasonArchiveFailing, Problem: "messages cannot be kept in storage.postgres",
+		Error: problem, FailingSeconds: seconds,
+	}}
+}
+
 // reports changes what gateways say about their dependencies.
 func (f *fakeAPI) reports(list needs, pods ...string) {
 	for _, pod := range pods {
@@ -56,7 +64,6 @@ func TestRolloutStopsForAnyDependencyThatOnlyNewGatewaysLack(t *testing.T) {
 		"only the new ones fail":      {needs{works}, needs{fails("queue", 1)}, true},
 		"an optional one":             {needs{works}, needs{optional}, true},
 		"old ones don't need it":      {needs{}, needs{fails("queue", 1)}, true},
-		"old ones are of ba286212":    {nil, needs{fails("queue", 1)}, true},
 		"not tried yet":               {needs{works}, needs{{Name: "queue", Pending: true}}, false},
 		"all fail":                    {needs{fails("queue", 600)}, needs{fails("queue", 1)}, false},
 		"old ones noticed it later":   {needs{fails("queue", 1)}, needs{fails("queue", 6)}, false},

@@ -43,10 +43,9 @@ func TestAMovingClientCountsOnce(t *testing.T) {
 		drain func(*gateways.Reading)
 		want  int32
 	}{
-		"moving":                {func(r *gateways.Reading) { r.Moving = new(12) }, 3},
-		"a gateway of 570d626c": {func(r *gateways.Reading) { r.Drain = &gateways.Drain{Phase: "moving"} }, 3},
+		"moving": {func(r *gateways.Reading) { r.Moving = 12 }, 3},
 		"new clients": {
-			func(r *gateways.Reading) { r.Moving, r.Drain = new(2), &gateways.Drain{Phase: "moving"} }, 4,
+			func(r *gateways.Reading) { r.Moving, r.Drain = 2, &gateways.Drain{Phase: "moving"} }, 4,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -118,7 +118,7 @@ func otherSecret(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres.URLSecret
 
 // startNew changes a running cluster whose gateways can store, and plays the Deployment controller,
 // which starts the gateway d. Its database has this state.
-func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *gateways.Archive) {
+func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), reports needs) {
 	f.t.Helper()
 	const revision = "deployment.kubernetes.io/revision"
 	f.settle()
@@ -144,14 +144,14 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *
 		require.NoError(f.t, f.Create(f.t.Context(), set))
 	}
 	for name, r := range f.readings {
-		r.Stored.Archive, r.Peers, r.MaxConnections = &gateways.Archive{}, nil, 1000
+		r.Dependencies, r.Peers, r.MaxConnections = database("", 0), nil, 1000
 		for other := range f.readings {
 			if other != name {
 				r.Peers = append(r.Peers, gateways.Peer{Node: other, Boot: other, LinkedIn: true, LinkedOut: true})
 			}
 		}
 	}
-	f.readings["d"].Stored.Archive = archive
+	f.readings["d"].Dependencies = reports
 }
 
 // goBack plays the Deployment controller after the first template is wanted again.
@@ -171,11 +171,6 @@ func (f *fakeAPI) revise(set, number string) {
 }
 
 // stores changes what a gateway says about its database.
-func (f *fakeAPI) stores(pod string, archive *gateways.Archive) {
-	r := *f.readings[pod]
-	r.Stored.Archive, f.readings[pod] = archive, &r
-}
-
 func (f *fakeAPI) paused() bool {
 	f.t.Helper()
 	f.poll()
@@ -187,36 +182,34 @@ func TestRolloutStopsIfOnlyOldGatewaysCanStore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates many rollouts")
 	}
-	failing := &gateways.Archive{Error: "no such host"}
-	foreign := &gateways.Archive{Error: "the schema belongs to production/chat"}
+	failing := database("no such host", 0)
+	foreign := database("the schema belongs to production/chat", 0)
 	image := func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "starling:v2" }
 	for name, test := range map[string]struct {
 		change   func(*v1alpha1.RealtimeClusterSpec)
-		old, new *gateways.Archive
+		old, new needs
 		want     bool
 	}{
-		"another Secret":  {otherSecret, &gateways.Archive{}, failing, true},
-		"another image":   {image, &gateways.Archive{}, failing, true},
-		"only other pods": {func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.PriorityClassName = "x" }, &gateways.Archive{}, failing, true},
-		"all can":         {otherSecret, &gateways.Archive{}, &gateways.Archive{}, false},
+		"another Secret":  {otherSecret, database("", 0), failing, true},
+		"another image":   {image, database("", 0), failing, true},
+		"only other pods": {func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.PriorityClassName = "x" }, database("", 0), failing, true},
+		"all can":         {otherSecret, database("", 0), database("", 0), false},
 		"none can":        {otherSecret, failing, failing, false},
-		"the fix":         {otherSecret, failing, &gateways.Archive{}, false},
+		"the fix":         {otherSecret, failing, database("", 0), false},
 		"storage is removed": {
-			func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres = nil }, &gateways.Archive{}, nil, false,
+			func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres = nil }, database("", 0), nil, false,
 		},
 		"no guard": {
 			func(s *v1alpha1.RealtimeClusterSpec) { image(s); s.Rollout.Guard = v1alpha1.GuardNone },
-			&gateways.Archive{}, failing, false,
+			database("", 0), failing, false,
 		},
-		"moving to the schema of another cluster":        {otherSecret, &gateways.Archive{}, foreign, true},
-		"old gateways use the schema of another cluster": {image, &gateways.Archive{}, foreign, true},
+		"moving to the schema of another cluster":        {otherSecret, database("", 0), foreign, true},
+		"old gateways use the schema of another cluster": {image, database("", 0), foreign, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := running(t, withStorage)
 			f.startNew(test.change, test.new)
-			for _, pod := range []string{"a", "b", "c"} {
-				f.stores(pod, test.old)
-			}
+			f.reports(test.old, "a", "b", "c")
 			require.Equal(t, test.want, f.paused())
 		})
 	}
@@ -224,7 +217,7 @@ func TestRolloutStopsIfOnlyOldGatewaysCanStore(t *testing.T) {
 
 func TestHoldEndsOnlyWhenNewGatewaysCanStore(t *testing.T) {
 	f := running(t, withStorage)
-	f.startNew(otherSecret, &gateways.Archive{Error: "no such host"})
+	f.startNew(otherSecret, database("no such host", 0))
 	require.True(t, f.paused())
 	require.Equal(t, 1, f.count(
 		"Warning RolloutHeld the rollout is paused until the new gateways can use storage.postgres: no such host"))
@@ -238,10 +231,10 @@ func TestHoldEndsOnlyWhenNewGatewaysCanStore(t *testing.T) {
 	require.True(t, f.deployment().Spec.Paused, "the operator has restarted")
 	require.True(t, f.paused())
 
-	f.stores("d", &gateways.Archive{})
+	f.reports(database("", 0), "d")
 	require.Empty(t, f.out())
 	require.False(t, f.paused())
-	f.stores("d", &gateways.Archive{Error: "no such host"})
+	f.reports(database("no such host", 0), "d")
 	require.True(t, f.paused())
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres.URLSecretRef.Name = "db" })
 	f.goBack()
@@ -253,7 +246,7 @@ func TestHoldEndsOnlyWhenNewGatewaysCanStore(t *testing.T) {
 // would cost a working gateway if the held one ever counted as available.
 func TestHeldGatewaysNeverBecomeAvailable(t *testing.T) {
 	f := running(t, withStorage)
-	f.startNew(otherSecret, &gateways.Archive{Error: "no such host"})
+	f.startNew(otherSecret, database("no such host", 0))
 	usual := f.deployment().Spec.MinReadySeconds
 	require.True(t, f.paused())
 	spec := f.deployment().Spec
@@ -274,7 +267,7 @@ func TestRolloutIsNotCompleteWithoutTheDatabase(t *testing.T) {
 	for _, step := range []struct{ problem, want string }{
 		{"no such host", "False/RollingOut"}, {"", "True/RolledOut"}, {"a later outage", "True/RolledOut"},
 	} {
-		f.stores("a", &gateways.Archive{Error: step.problem})
+		f.reports(database(step.problem, 0), "a")
 		require.True(t, f.poll())
 		f.settle()
 		state, _ := f.condition(v1alpha1.ConditionRolledOut)
@@ -294,7 +287,8 @@ func TestDatabaseCAIsMounted(t *testing.T) {
 func TestEachLossOfMessagesIsOneEvent(t *testing.T) {
 	f := running(t, withStorage)
 	events := func(reason string, resets, gaps int) int {
-		f.stores("a", &gateways.Archive{Losses: gateways.Losses{Resets: resets, Gaps: gaps}})
+		r := *f.readings["a"]
+		r.Stored.Archive, f.readings["a"] = &gateways.Archive{Losses: gateways.Losses{Resets: resets, Gaps: gaps}}, &r
 		f.poll()
 		f.settle()
 		return f.count("Warning " + reason)

@@ -709,8 +709,7 @@ func TestDegradedListsAllProblems(t *testing.T) {
 	edit(f, "chat-gateway", func(d *appsv1.Deployment) {
 		d.Status.Conditions = []appsv1.DeploymentCondition{{Type: appsv1.DeploymentReplicaFailure, Status: "True"}}
 	})
-	f.readings["c"].RefusedClients = &gateways.RefusedClients{Count: 1, Error: "expired"}
-	f.readings["c"].Stored.Archive = &gateways.Archive{BehindSeconds: 60}
+	f.readings["c"].Dependencies = append(refusing(gateways.UseFailing), database("too slow", 60)...)
 	require.Equal(t, stuckAfter, f.settle())
 	_, message := f.condition(v1alpha1.ConditionDegraded)
 	require.Regexp(t, "cannot be created.*b was evicted.*c cannot be scheduled.*refused.*postgres.*c is not ready", message)

@@ -419,21 +419,20 @@ func TestDiagnoseDeployment(t *testing.T) {
 }
 
 func TestDiagnoseArchive(t *testing.T) {
-	of := func(pod string, a *gateways.Archive) gateways.Observation {
-		r := &gateways.Reading{}
-		r.Stored.Archive = a
-		return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: r}
+	of := func(pod string, list needs) gateways.Observation {
+		return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: &gateways.Reading{Dependencies: list}}
 	}
 	require.Empty(t, diagnoseDependencies([]gateways.Observation{
-		{}, of("a", nil), of("b", &gateways.Archive{BehindSeconds: 5, FailingSeconds: 5, Error: "server is restarting"}),
+		{}, of("a", nil), of("b", database("server is restarting", 5)),
 	}))
-	late := of("c", &gateways.Archive{BehindSeconds: 30})
+	late := of("c", database("the database is too slow", 30))
+	late.Reading.Dependencies[0].Name += "/speed"
 	require.Equal(t, []Fault{{ReasonArchiveFailing, "messages cannot be kept in storage.postgres: the database is too slow"}},
 		diagnoseDependencies([]gateways.Observation{late}))
-	refused := of("d", &gateways.Archive{FailingSeconds: 30, Error: "password authentication failed"})
+	refused := of("d", database("password authentication failed", 30))
 	require.Equal(t, []Fault{
 		{ReasonArchiveFailing, "messages cannot be kept in storage.postgres: password authentication failed"},
-	}, diagnoseDependencies([]gateways.Observation{late, refused, of("e", &gateways.Archive{FailingSeconds: 30}), late}))
+	}, diagnoseDependencies([]gateways.Observation{late, refused, of("e", database("", 30)), late}))
 	refused.Terminating = true
 	require.Empty(t, diagnoseDependencies([]gateways.Observation{refused}))
 }

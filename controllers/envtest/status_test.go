@@ -228,11 +228,14 @@ func TestArchiveFailureIsReported(t *testing.T) {
 	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionFalse, controllers.ReasonAsExpected)
 
 	fleet.change(address, func(r *gateways.Reading) {
-		r.Stored.Archive = &gateways.Archive{FailingSeconds: 30, Error: "password authentication failed"}
+		r.Dependencies = []gateways.Dependency{{
+			Name: "storage.postgres", Reason: controllers.ReasonArchiveFailing, FailingSeconds: 30,
+			Problem: "messages cannot be kept in storage.postgres", Error: "password authentication failed",
+		}}
 	})
 	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonArchiveFailing)
 	require.Equal(t, "messages cannot be kept in storage.postgres: password authentication failed", c.Message)
-	fleet.change(address, func(r *gateways.Reading) { r.Stored.Archive = &gateways.Archive{} })
+	fleet.change(address, func(r *gateways.Reading) { r.Dependencies = []gateways.Dependency{{Name: "storage.postgres"}} })
 	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionFalse, controllers.ReasonAsExpected)
 	await(t, func() error {
 		began := countEvents(t, cluster, controllers.ReasonArchiveFailing)

@@ -16,7 +16,6 @@ type Dependency struct {
 	// Pending is set until the gateway has tried it.
 	Pending bool `json:"pending"`
 	// Use says what real use has shown, for a dependency whose failure can end without a repair.
-	// Gateways of 570d626c and earlier never set it.
 	Use string `json:"use"`
 	// Error is empty unless it fails. Problem then says what does not work, and Reason is for the
 	// condition Degraded.
@@ -46,86 +45,36 @@ const (
 
 // The dependencies that the operator knows by name.
 const (
-	// Earlier gateways don't say that the failures of tokens and Keep expire.
-	tokens = "auth.jwt"
-	Keep   = "storage.postgres/keep"
+	// Keep fails if the history rules keep fewer channels than before.
+	Keep = "storage.postgres/keep"
 	// Origins holds no rollout, because members can make origins up: see [Reading.Origins].
 	Origins = "auth.allowedOrigins"
 )
 
 // FailsInUse reports whether the dependency has a failure whose end proves nothing: see
 // [Reading.HasProven].
-func (d *Dependency) FailsInUse() bool {
-	return d.Use == UseFailing || d.Use == "" && d.Error != "" && (d.Name == tokens || d.Name == Keep)
-}
+func (d *Dependency) FailsInUse() bool { return d.Use == UseFailing }
 
 // HasProven reports whether real use of a dependency succeeds on the gateway.
 func (r *Reading) HasProven(name string) bool {
-	if d := r.Need(name); d != nil && d.Use != "" {
-		return d.Use == UseWorking
-	}
-	const enough = 3 // an earlier gateway that has clients has accepted their tokens
-	return name == tokens && r.Connections >= enough
-}
-
-// Needs returns the gateway's dependencies.
-func (r *Reading) Needs() []Dependency {
-	if r.Dependencies != nil {
-		return r.Dependencies
-	}
-	return r.olderDependencies()
+	d := r.Need(name)
+	return d != nil && d.Use == UseWorking
 }
 
 // Need returns the dependency with a name, or the one that it is a part of if that fails. It
 // returns nil if the gateway has neither.
 func (r *Reading) Need(name string) *Dependency {
-	all := r.Needs()
-	i := slices.IndexFunc(all, func(d Dependency) bool {
+	i := slices.IndexFunc(r.Dependencies, func(d Dependency) bool {
 		return d.Name == name || d.Fails() && strings.HasPrefix(name, d.Name+"/")
 	})
 	if i < 0 {
 		return nil
 	}
-	return &all[i]
+	return &r.Dependencies[i]
 }
 
 // sameState compares dependencies without their times and errors, which can change with each poll.
 func sameState(a, b Dependency) bool {
 	return a.Name == b.Name && a.Pending == b.Pending && (a.Error == "") == (b.Error == "") && a.Unsure == b.Unsure &&
 		a.KeepsFailing() == b.KeepsFailing() && a.Use == b.Use
-}
-
-// olderDependencies returns the dependencies of a gateway of ba286212, which has a field for each.
-// Except for the database, it only names those that fail.
-func (r *Reading) olderDependencies() (all []Dependency) {
-	if a := r.Stored.Archive; a != nil {
-		d := Dependency{
-			Name: "storage.postgres", Reason: "ArchiveFailing", Problem: "messages cannot be kept in storage.postgres",
-			Error: a.Error, FailingSeconds: max(a.FailingSeconds, a.BehindSeconds),
-		}
-		all = append(all, d)
-		if d.Error == "" && a.BehindSeconds >= Patience.Seconds() {
-			d.Name, d.Error = "storage.postgres/speed", "the database is too slow"
-			all = append(all, d)
-		}
-	}
-	if c := r.Checks; c != nil {
-		all = append(all, Dependency{
-			Name: "checks.url", Reason: "ChecksFailing", Problem: "checks by spec.checks.url fail",
-			Error: c.Error, FailingSeconds: c.FailingSeconds,
-		})
-	}
-	if c := r.RefusedClients; c != nil {
-		all = append(all, Dependency{
-			Name: tokens, Reason: "ClientsRefused", Problem: "most new clients are refused", Optional: true,
-			Error: c.Error, FailingSeconds: time.Minute.Seconds(),
-		})
-	}
-	for _, w := range r.Webhooks {
-		all = append(all, Dependency{
-			Name: "webhooks/" + w.Name, Reason: "WebhookFailing", Problem: "the webhook at " + w.Name + " fails",
-			Optional: true, Error: w.Error, FailingSeconds: float64(max(0, r.Figures.At-w.Since.Unix())),
-		})
-	}
-	return all
 }

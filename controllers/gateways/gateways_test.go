@@ -2,7 +2,6 @@ package gateways
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -258,11 +257,10 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 	for name, change := range map[string]func(){
 		"boot": func() { r.Boot = "2" }, "version": func() { r.Version = "v2" }, "ready": func() { r.Ready = true },
 		"draining": func() { r.Draining = true }, "phase": func() { r.Drain = &Drain{Phase: "moving"} },
-		"refusal":         func() { r.Refusals = []Refusal{{Error: "bad key"}} },
-		"refused clients": func() { r.RefusedClients = &RefusedClients{Error: "expired"} },
-		"checks":          func() { r.Checks = &Checks{FailingSeconds: 20, Error: "status 502"} },
-		"rebalance":       func() { r.Rebalance = &Rebalance{State: "shedding"} },
-		"new pod":         func() { targets[0].Pod = "c" },
+		"refusal":    func() { r.Refusals = []Refusal{{Error: "bad key"}} },
+		"dependency": func() { r.Dependencies = []Dependency{{Name: "checks.url", Error: "status 502"}} },
+		"rebalance":  func() { r.Rebalance = &Rebalance{State: "shedding"} },
+		"new pod":    func() { targets[0].Pod = "c" },
 	} {
 		change()
 		require.True(t, poll(), "%s is published immediately", name)
@@ -274,12 +272,12 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 	r.Rebalance = &Rebalance{Policy: "Even", State: "shedding"}
 	require.True(t, poll(), "another policy")
 
-	readings["1"].Stored.Archive = &Archive{BehindSeconds: 19, FailingSeconds: 19, Error: "disk full"}
+	readings["1"].Dependencies = []Dependency{{Name: "storage.postgres", FailingSeconds: 19, Error: "disk full"}}
 	require.True(t, poll(), "a rollout must stop at once")
-	require.False(t, readings["1"].Needs()[0].KeepsFailing(), "the database may be restarting")
-	readings["1"].Stored.Archive = &Archive{BehindSeconds: 20, FailingSeconds: 20, Error: "disk full"}
+	require.False(t, readings["1"].Dependencies[0].KeepsFailing(), "the database may be restarting")
+	readings["1"].Dependencies = []Dependency{{Name: "storage.postgres", FailingSeconds: 20, Error: "disk full"}}
 	require.True(t, poll(), "a failure that lasts is published immediately")
-	readings["1"].Stored.Archive = &Archive{BehindSeconds: 50, FailingSeconds: 50, Error: "disk full"}
+	readings["1"].Dependencies = []Dependency{{Name: "storage.postgres", FailingSeconds: 50, Error: "disk full"}}
 	require.False(t, poll(), "nothing new")
 	targets = targets[1:]
 	require.True(t, poll(), "a removed gateway is published immediately")
@@ -330,22 +328,6 @@ func TestPollPublishesProblemsImmediately(t *testing.T) {
 	require.False(t, p.Poll(canceled, key, nil), "the readings are incomplete")
 }
 
-func TestGatewaysOfThePreviousReleaseHaveDependencies(t *testing.T) {
-	var r Reading
-	require.NoError(t, json.Unmarshal([]byte(`{"stored":{"archive":{"behindSeconds":20}},"figures":{"at":90},
-		"checks":{"name":"app","kind":"access","failingSeconds":3,"error":"404"},
-		"webhooks":[{"name":"app","since":"1970-01-01T00:01:00Z","error":"502"}]}`), &r))
-	var got []string
-	for _, d := range r.Needs() {
-		got = append(got, fmt.Sprint(d.Name, " ", d.Reason, " ", d.Error, " ", d.FailingSeconds))
-	}
-	require.Equal(t, []string{
-		"storage.postgres ArchiveFailing  20", "storage.postgres/speed ArchiveFailing the database is too slow 20",
-		"checks.url ChecksFailing 404 3",
-		"webhooks/app WebhookFailing 502 30",
-	}, got)
-}
-
 func TestViewPrefersReadyGateways(t *testing.T) {
 	all := mesh("a", "b", "c")
 	all[0].Reading.Ready = false
@@ -366,8 +348,9 @@ func TestFetch(t *testing.T) {
 		"maxConnections":4,"channels":5,"members":6,"drain":{"phase":"moving","atStart":7,"forced":8},
 		"peers":[{"node":"b","boot":"2","state":"live","linkedIn":true,"entries":9},{"linkedOut":true}],
 		"rebalance":{"policy":"Even","state":"resting","reason":"new","excess":10},
-		"refusals":[{"address":"c:1","error":"bad key"}],"refusedClients":{"count":11,"error":"expired"},
-		"stored":{"messages":1,"archive":{"behindSeconds":2.5,"failingSeconds":1.5,"error":"full"}},"new":1}`
+		"refusals":[{"address":"c:1","error":"bad key"}],
+		"dependencies":[{"name":"storage.postgres","failingSeconds":1.5,"error":"full"}],
+		"stored":{"messages":1,"archive":{"resets":11}},"new":1}`
 	code := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		assert.Regexp(t, `^GET 127\.0\.0\.1:\d+/status\?probe&held$`, r.Method+" "+r.Host+r.RequestURI)
@@ -392,11 +375,12 @@ func TestFetch(t *testing.T) {
 	want := &Reading{
 		Node: "a", Boot: "1", Version: "v1", Ready: true, Reason: "why", Draining: true, Connections: 3,
 		MaxConnections: 4, Channels: 5, Members: 6, Drain: &Drain{Phase: "moving", AtStart: 7, Forced: 8},
-		Peers:     []Peer{{Node: "b", Boot: "2", State: "live", LinkedIn: true, Entries: 9}, {LinkedOut: true}},
-		Rebalance: &Rebalance{Policy: "Even", State: "resting", Reason: "new", Excess: 10},
-		Refusals:  []Refusal{{Address: "c:1", Error: "bad key"}}, RefusedClients: &RefusedClients{11, "expired"},
+		Peers:        []Peer{{Node: "b", Boot: "2", State: "live", LinkedIn: true, Entries: 9}, {LinkedOut: true}},
+		Rebalance:    &Rebalance{Policy: "Even", State: "resting", Reason: "new", Excess: 10},
+		Refusals:     []Refusal{{Address: "c:1", Error: "bad key"}},
+		Dependencies: []Dependency{{Name: "storage.postgres", FailingSeconds: 1.5, Error: "full"}},
 	}
-	want.Stored.Archive = &Archive{BehindSeconds: 2.5, FailingSeconds: 1.5, Error: "full"}
+	want.Stored.Archive = &Archive{Losses: Losses{Resets: 11}}
 	require.Equal(t, want, reading)
 
 	for _, code = range []int{http.StatusNotFound, http.StatusFound} {

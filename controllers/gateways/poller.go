@@ -154,15 +154,17 @@ func sameGateway(a, b Observation) bool {
 		a.Reading.phase() == b.Reading.phase() && slices.Equal(a.Reading.Refusals, b.Reading.Refusals) &&
 		a.Reading.rebalance() == b.Reading.rebalance() && a.Reading.Losses() == b.Reading.Losses() &&
 		a.Reading.Shortening() == b.Reading.Shortening() && slices.Equal(a.Reading.Origins, b.Reading.Origins) &&
-		slices.EqualFunc(a.Reading.Needs(), b.Reading.Needs(), sameState)
+		slices.EqualFunc(a.Reading.Dependencies, b.Reading.Dependencies, sameState)
 }
 
 // sameCounts compares what can be published later, if [sameGateway] is true.
 func sameCounts(a, b Observation) bool {
 	return a.Reading == nil || a.Reading.Connections == b.Reading.Connections && a.Reading.Members == b.Reading.Members &&
 		a.Reading.Channels == b.Reading.Channels && len(a.Reading.Peers) == len(b.Reading.Peers) &&
-		slices.EqualFunc(a.Reading.Needs(), b.Reading.Needs(), func(a, b Dependency) bool { return a.Error == b.Error })
+		slices.EqualFunc(a.Reading.Dependencies, b.Reading.Dependencies, sameError)
 }
+
+func sameError(a, b Dependency) bool { return a.Error == b.Error }
 
 // DebounceTime is how long a change must last before it counts, unless nothing was known before.
 // During rollouts, connections between gateways change all the time.

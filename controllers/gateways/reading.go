@@ -33,48 +33,27 @@ type Reading struct {
 	Channels       int    `json:"channels"`
 	Members        int    `json:"members"`
 	Peers          []Peer `json:"peers"`
-	// Moving is nil for gateways of 570d626c and earlier. Use [Reading.Staying].
-	Moving *int `json:"moving"`
+	// Moving are the connections whose clients were asked to move: see [Reading.Staying].
+	Moving int `json:"moving"`
 	// Drain is nil unless the gateway is draining.
 	Drain     *Drain     `json:"drain"`
 	Rebalance *Rebalance `json:"rebalance"`
 	// Refusals has the gateways that answer, but that this one cannot connect to.
 	Refusals []Refusal `json:"refusals"`
-	// Dependencies is nil if there are none, and for gateways of ba286212. Use [Reading.Needs].
+	// Dependencies is nil if there are none.
 	Dependencies []Dependency `json:"dependencies"`
-	// Origins are those from which members connect, or try to. Gateways of 95f8e31e don't report them.
+	// Origins are those from which members connect, or try to.
 	Origins []string `json:"origins"`
 	// Stored is the message history.
 	Stored struct {
 		// Archive is nil if no messages are kept in a database.
 		Archive *Archive `json:"archive"`
 	} `json:"stored"`
-
-	// The following fields are only read if Dependencies is nil.
-
-	// RefusedClients is set while most clients are refused because of their tokens.
-	RefusedClients *RefusedClients `json:"refusedClients"`
-	// Checks is set while the app's backend fails to answer checks.
-	Checks *Checks `json:"checks"`
-	// Webhooks has the webhooks that fail.
-	Webhooks []Webhook `json:"webhooks"`
-	Figures  struct {
-		// At is the gateway's time a few seconds ago, in Unix seconds.
-		At int64 `json:"at"`
-	} `json:"figures"`
 }
 
 // Staying returns the number of connections without those that are moving, because such a client
 // also has one on another gateway, or is about to.
-func (r *Reading) Staying() int {
-	switch {
-	case r.Moving != nil:
-		return max(0, r.Connections-*r.Moving)
-	case r.phase() == "moving" || r.phase() == "closing":
-		return 0 // any of them may be
-	}
-	return r.Connections
-}
+func (r *Reading) Staying() int { return max(0, r.Connections-r.Moving) }
 
 // Limit returns the number of connections from which the gateway counts as full, or 0 if that is
 // unknown. Connections come and go, so a full gateway is usually a little below its capacity.
@@ -86,32 +65,8 @@ type Refusal struct {
 	Error   string `json:"error"`
 }
 
-// RefusedClients describes the clients that a gateway refused in the last minute.
-type RefusedClients struct {
-	Count int    `json:"count"`
-	Error string `json:"error"`
-}
-
-// Checks describes the failure of the endpoint in spec.checks.
-type Checks struct {
-	FailingSeconds float64 `json:"failingSeconds"`
-	Error          string  `json:"error"`
-}
-
-// A Webhook describes the failure of a webhook.
-type Webhook struct {
-	Name  string    `json:"name"`
-	Since time.Time `json:"since"`
-	Error string    `json:"error"`
-}
-
 // An Archive is a gateway's view of the database in which messages are kept.
 type Archive struct {
-	// BehindSeconds is the age of the oldest message that the database lacks.
-	BehindSeconds float64 `json:"behindSeconds"`
-	// FailingSeconds is how long the gateway has failed to use the database because of Error.
-	FailingSeconds float64 `json:"failingSeconds"`
-	Error          string  `json:"error"`
 	Losses
 	// Shortening is zero unless a shorter keep is waiting.
 	Shortening Shortening `json:"shortening"`
