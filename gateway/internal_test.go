@@ -268,14 +268,11 @@ func (c replying) Ask(context.Context, string, []byte, ...hub.Boot) ([]ask.Reply
 	return c.replies, nil
 }
 
-// A gateway of ba286212 lacks the question. Unlike one that cannot be reached, it causes no error.
 func TestOneGatewayHidesNoMessageOfAnother(t *testing.T) {
-	for failure, want := range map[error]error{ask.ErrUnknownKind: nil, ask.ErrUnreachable: ask.ErrUnreachable} {
-		g := &Gateway{cluster: replying{replies: []ask.Reply{{Err: failure}, {Body: []byte(`[{"boot":7}]`)}}}}
-		found, err := g.askToFind(t.Context(), history.FindRequest{}, nil)
-		require.ErrorIs(t, err, want)
-		require.Equal(t, []history.FoundMessage{{Boot: 7}}, found)
-	}
+	g := &Gateway{cluster: replying{replies: []ask.Reply{{Err: ask.ErrUnreachable}, {Body: []byte(`[{"boot":7}]`)}}}}
+	found, err := g.askToFind(t.Context(), history.FindRequest{}, nil)
+	require.ErrorIs(t, err, ask.ErrUnreachable)
+	require.Equal(t, []history.FoundMessage{{Boot: 7}}, found)
 }
 
 // withFakeClock is [synctest.Test] on one thread, for tests that are not parallel. On several, the

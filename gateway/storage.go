@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -78,7 +77,7 @@ func (g *Gateway) othersHaveData(opts Options) func(context.Context) (have, isFi
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		results, err := askHasData.Ask(ctx, g.cluster, ask.None{})
-		// Of gateways that don't know the question or are slow, the history tells.
+		// A gateway that does not answer in time has data if the history knows of any write.
 		hasWritten := g.history.HasWritten()
 		have = slices.ContainsFunc(results, func(r ask.Result[bool]) bool { return r.Answer || r.Err != nil && hasWritten })
 		return have, isFinal && err == nil
@@ -98,7 +97,7 @@ func (g *Gateway) askToFind(
 ) (found []history.FoundMessage, err error) {
 	results, err := askFind.Ask(ctx, g.cluster, q, to...)
 	for _, r := range results {
-		if r.Err != nil && !errors.Is(r.Err, ask.ErrUnknownKind) { // ba286212 lacks the question
+		if r.Err != nil {
 			err = r.Err
 		}
 		found = append(found, r.Answer...)

@@ -25,7 +25,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/messages"
-	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -93,8 +92,8 @@ type cluster struct {
 	silence time.Duration
 	// versions, if set, are the link versions that each node supports.
 	versions link.VersionRange
-	// tooOld are the nodes that introduce themselves as a release before ba286212 does.
-	tooOld map[string]bool
+	// tooOld has the features of nodes that introduce themselves as an old release does.
+	tooOld map[string]uint64
 	addrs  map[string]netip.AddrPort
 	names  []string
 	conns  atomic.Int64
@@ -205,13 +204,13 @@ func (c *cluster) bootWith(cfg Config) *node {
 	}
 	opts := hub.Options{Grace: cfg.DisconnectGrace, TypingTTL: time.Minute, Replicator: n.mesh}
 	n.hub = newHub(cfg, opts)
-	if c.versions.Min > 0 || c.tooOld[cfg.Node] {
+	if c.versions.Min > 0 || c.tooOld[cfg.Node] != 0 {
 		for _, r := range n.mesh.receivers {
 			r.Close()
 		}
 		n.mesh.self.Versions = c.versions
-		if c.tooOld[cfg.Node] {
-			n.mesh.self.Features, n.mesh.self.Required = wire.FeatureAsk|wire.FeatureMarks, 0
+		if c.tooOld[cfg.Node] != 0 {
+			n.mesh.self.Features, n.mesh.self.IsTooOld = c.tooOld[cfg.Node], nil
 		}
 		require.NoError(c.t, n.mesh.newReceivers())
 	}

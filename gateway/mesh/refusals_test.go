@@ -10,6 +10,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
 )
 
 // serve makes a node accept clients, as its gateway does.
@@ -56,12 +57,12 @@ func TestMisconfiguredGatewayIsHeld(t *testing.T) {
 	})
 }
 
-// A gateway from before ba286212 would misunderstand the others. No link to it works, in either
+// A gateway from before 95f8e31e would misunderstand the others. No link to it works, in either
 // direction, and a new gateway says why it waits until the old one has stopped.
 func TestTooOldGatewayIsRefused(t *testing.T) {
 	withCluster(t, "old new", func(t *testing.T, c *cluster) {
-		c.tooOld = map[string]bool{"old": true}
-		c.versions = link.SupportedVersions()
+		c.tooOld = map[string]uint64{"old": wire.Basics | wire.FeatureHistory}
+		c.versions, c.edit = link.SupportedVersions(), keepHistory(plenty)
 		cfg := c.config("old")
 		cfg.Join = nil
 		old := c.bootWith(cfg)

@@ -13,7 +13,7 @@ const (
 	// idleAfter is how long polls stay quick after a backend's last message or removal from SQL. Then
 	// they are idlePause apart.
 	idleAfter, idlePause = time.Hour, time.Second
-	// askPoll makes the gateway that polls do so now. Releases that don't know it are never idle.
+	// askPoll makes the gateway that polls do so now.
 	askPoll ask.Kind[ask.None, ask.None] = "outbox.poll"
 )
 

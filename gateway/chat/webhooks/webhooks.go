@@ -126,7 +126,7 @@ func (w *Webhooks) Change(e Event) {
 }
 
 // End is like Change for the end of an open message at a time. Its ID is the same on all gateways,
-// because those of release 570d626c report it again if this one crashes.
+// so that receivers recognize it if two of them end the message.
 func (w *Webhooks) End(e Event, at int64) {
 	e.ID, e.TS = e.MID+"-"+strconv.FormatInt(at, 36), time.Now().UnixMilli()
 	if w.Wants(e.Type, e.Channel) {

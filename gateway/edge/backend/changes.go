@@ -3,7 +3,6 @@ package backend
 import (
 	"context"
 	"encoding/json"
-	"errors"
 
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
@@ -80,7 +79,6 @@ func (b *Backend) Erase(ctx context.Context, member string) (httpapi.Erased, err
 // EraseChannel implements [httpapi.Backend].
 func (b *Backend) EraseChannel(ctx context.Context, channel string) (httpapi.Erased, error) {
 	deleted, more, err := b.opts.Actions.Erase(ctx, history.Erasure{
-		// Not askEraseRest: gateways of 570d626c would erase all messages without an author.
 		Channel: channel, EraseRest: b.eraseRest(ctx, askClearRest, memberRequest{Channel: channel}),
 	})
 	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
@@ -99,7 +97,7 @@ func (b *Backend) eraseRest(
 		ctx, cancel := context.WithTimeout(ctx, askTimeout)
 		defer cancel()
 		results, err := kind.Ask(ctx, b.opts.Cluster, q, on)
-		if len(results) == 0 || errors.Is(results[0].Err, ask.ErrUnknownKind) { // an earlier release
+		if len(results) == 0 {
 			return 0, false, err
 		}
 		return results[0].Answer.Deleted, results[0].Answer.More, results[0].Err

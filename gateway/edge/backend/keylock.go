@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
-	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -111,8 +109,6 @@ func (table *keyLocks) record(c lockRequest, form string) (others []string) {
 type quorum struct {
 	// answered and asked include this gateway.
 	answered, asked int
-	// hasEarlier is set if one of them has an earlier release, which cannot take part.
-	hasEarlier bool
 }
 
 // lockKeys waits until an opening has its keys to itself, or until this gateway has the message
@@ -146,11 +142,9 @@ func (b *Backend) announce(ctx context.Context, c lockRequest) (all lockReply, h
 	all = b.handleLock(c)                // again, for the requests of gateways whose answers are late
 	heard.asked = len(replies)
 	for _, r := range replies {
-		isEarlier := errors.Is(r.Err, ask.ErrUnknownKind)
-		if r.Err == nil || isEarlier {
+		if r.Err == nil {
 			heard.answered++
 		}
-		heard.hasEarlier = heard.hasEarlier || isEarlier
 		all.IDs, all.Taken = append(all.IDs, r.Answer.IDs...), all.Taken || r.Answer.Taken
 	}
 	return all, heard

@@ -100,12 +100,7 @@ func (o *opening) admit(ctx context.Context) error {
 		return err
 	}
 	used := slices.IndexFunc(o.keys, o.isUsed)
-	switch {
-	case used >= 0:
-		o.key = o.keys[used]
-	case !heard.hasEarlier:
-		o.key = o.keys[0]
-	}
+	o.key = o.keys[max(used, 0)]
 	// The mesh soon forgets gateways that it cannot reach, but the history does not.
 	all := max(heard.asked, o.b.opts.Actions.GatewayCount())
 	o.isTie = 2*heard.answered == all
@@ -131,7 +126,7 @@ func (o *opening) findKeys() error {
 }
 
 // callers returns a caller for each form of the key, the preferred one first. All API keys share
-// the key of a turn, but earlier releases only know the form with the API key's name.
+// the key of a turn, but those that earlier releases have stored include the API key's name.
 func (o *opening) callers() (list []httpapi.Caller) {
 	if o.Type != hub.TypeTurn {
 		return []httpapi.Caller{o.caller}

@@ -31,13 +31,13 @@ type Self struct {
 	Versions VersionRange
 	// Features has one bit for each optional feature. Links use the features that both sides have.
 	Features uint64
-	// Required are those of the features without which a peer is refused as too old. It is not sent.
-	Required uint64
+	// IsTooOld, if set, refuses peers by the features that both have. It is not sent.
+	IsTooOld func(features uint64) bool
 }
 
 // tooOld explains why a peer that lacks required features is refused, or returns "" if it has them.
 func (s *Self) tooOld(peer *Self) string {
-	if peer.Features&s.Required == s.Required {
+	if s.IsTooOld == nil || !s.IsTooOld(peer.Features&s.Features) {
 		return ""
 	}
 	return fmt.Sprintf("gateway %q (release %q) is too old for a cluster with release %q: "+

@@ -97,7 +97,7 @@ func TestHelloRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if *got != *h {
+		if !reflect.DeepEqual(got, h) {
 			t.Fatalf("got %+v, want %+v", got, h)
 		}
 	})
@@ -124,7 +124,7 @@ func TestReplyRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if *got != *p {
+		if !reflect.DeepEqual(got, p) {
 			t.Fatalf("got %+v, want %+v", got, p)
 		}
 	})

@@ -29,7 +29,7 @@ func (l Lane) FirstByte() byte { return link.FirstByte + byte(l) }
 const FirstCallback = link.FirstByte + byte(Lanes)
 
 // Feature bits, which gateways exchange when they connect. Most only differ with a gateway's
-// settings now, but ba286212 still reads them all.
+// settings now, but 86969ebb still reads them all.
 const (
 	// FeatureAsk means that the gateway answers questions.
 	FeatureAsk = 1 << iota
@@ -55,8 +55,14 @@ const (
 // FeatureBatches means that the gateway asks for frames that wait for a batch when it needs them.
 const FeatureBatches = 1 << 10
 
-// Required are the features of every gateway since ba286212. Links to older gateways are refused.
-const Required = FeatureAsk | FeatureBatches
+// Basics are the features that every gateway has.
+const Basics = FeatureAsk | FeatureBatches
+
+// IsTooOld reports whether a peer that shares these features must be refused. Those from before
+// 95f8e31e would misunderstand today's history, and lack FeatureOutboxRows.
+func IsTooOld(features uint64) bool {
+	return features&Basics != Basics || features&(FeatureHistory|FeatureOutboxRows) == FeatureHistory
+}
 
 const (
 	// Batch is the longest time that a client's message waits for gateways without subscribers.

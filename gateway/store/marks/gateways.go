@@ -186,7 +186,7 @@ func encode[V Value[V]](list []Mark[V]) []byte {
 	for _, m := range list {
 		b = m.Value.append(codec.AppendText(codec.AppendText(b, m.Name), m.Channel))
 	}
-	for i := range list { // gateways of ba286212 ignore the rest
+	for i := range list {
 		if read, ok := any(&list[i].Value).(*Read); ok && read.IsUnchecked {
 			b = binary.AppendUvarint(append(b, tagUnchecked), uint64(i))
 		}

@@ -18,7 +18,7 @@ func (s *Status) Encode() []byte {
 	b = binary.BigEndian.AppendUint64(b, s.Kept)
 	b = binary.BigEndian.AppendUint64(b, s.Epoch)
 	b = appendLogs(b, s.Logs)
-	if len(s.Doubled) > 0 { // gateways of ba286212 ignore the rest
+	if len(s.Doubled) > 0 {
 		b = binary.AppendUvarint(b, uint64(len(s.Doubled)))
 	}
 	for _, channel := range s.Doubled {
@@ -68,7 +68,7 @@ func encodeProgress(s *Status, l losses) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{progressVersion}, s.Kept)
 	b = codec.AppendUint64s(b, l.breaks)
 	b = appendLogs(b, s.Logs)
-	if len(l.lapses) > 0 { // gateways of ba286212 ignore the rest
+	if len(l.lapses) > 0 {
 		b = log.AppendLapses(b, l.lapses)
 	}
 	return b

@@ -2,7 +2,6 @@ package archiver
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -109,7 +108,7 @@ func (s *State) Rewind(has *Status) {
 
 func (s *State) rewind(to *Status) {
 	s.status.Epoch, s.status.Token, s.loaded = to.Epoch, to.Token, true
-	s.status.Rewound = cmp.Or(to.Rewound, lastSeen(to.Logs)) // gateways of ba286212 don't send it
+	s.status.Rewound = to.Rewound
 	s.failover.noteLoss(to.Epoch, s.cfg.Now())
 	s.cfg.Log.Rewind(to.Logs, s.status.Rewound)
 	s.reportUnseenChange()

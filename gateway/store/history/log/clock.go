@@ -83,7 +83,6 @@ func (l *Log) observe(o *gateway, at int64, now time.Time) (isPast bool) {
 	switch {
 	case at > l.clock.watermark || o.state == broken:
 	case l.clock.isPast(at):
-		l.start.lateUntil = max(l.start.lateUntil, at)
 		return true
 	default:
 		// Its gateway accepted it before it knew this one, and so had promised nothing. Offsets that
@@ -108,7 +107,7 @@ func (l *Log) hearWatermark(p *gateway, h *Inventory) {
 		p.sync = h.Sync
 		l.cfg.Host.Wake()
 	}
-	p.echoes = h.Echoes
+	p.isHeard = true
 	if h.Watermark == 0 || p.has < h.Logs[0].Has {
 		return
 	}
@@ -230,6 +229,6 @@ func (l *Log) sync() (at int64) {
 // isSynced reports whether all gateways have answered a call of sync.
 func (k *clock) isSynced(at int64) bool {
 	return k.answeredUntil() >= at && !slices.ContainsFunc(k.cluster.list, func(o *gateway) bool {
-		return o.echoes && o.echo < at && o.state < complete && !k.cluster.isStarting(o)
+		return o.isHeard && o.echo < at && o.state < complete && !k.cluster.isStarting(o)
 	})
 }

@@ -35,7 +35,6 @@
 //   - A partial answer tells a publisher that its message was delivered, but may not be stored.
 //   - A gateway is given up when the others treat it as stopped, although it may only be cut off.
 //     It must restart.
-//   - ba286212 is the commit of the previous release, whose gateways can be in the same cluster.
 //
 // The other terms need an example. Gateway A has accepted the messages 1 to 9. 1 and 2 were in the
 // channel "old", the others in "room", whose rule allows four.

@@ -107,6 +107,7 @@ const (
 	flagAnswers
 	flagLeaves
 	flagReplica
+	// flagEchoes is always set. Without it, 86969ebb would not wait for [Inventory.Echo].
 	flagEchoes
 )
 
@@ -114,7 +115,7 @@ const (
 func (i *Inventory) Encode() []byte {
 	b := []byte{
 		codec.Flag(i.Asks, flagAsks) | codec.Flag(i.Answers, flagAnswers) | codec.Flag(i.Leaves, flagLeaves) |
-			codec.Flag(i.Replica, flagReplica) | codec.Flag(i.Echoes, flagEchoes),
+			codec.Flag(i.Replica, flagReplica) | flagEchoes,
 	}
 	b = appendTexts(b, i.Patterns)
 	b = binary.AppendUvarint(b, uint64(len(i.Logs)))
@@ -123,7 +124,7 @@ func (i *Inventory) Encode() []byte {
 		b = codec.AppendUvarints(b, x.Has, x.Floor, uint64(max(0, x.Age)/time.Millisecond))
 	}
 	b = codec.AppendUint64s(codec.AppendUint64s(b, i.Breaks), i.Resets)
-	b = codec.AppendUvarints(b, uint64(i.Horizon), uint64(i.Watermark))
+	b = codec.AppendUvarints(b, 0, uint64(i.Watermark)) // the first number is unused
 	hasSync := i.Sync > 0 || i.Echo > 0
 	if len(i.Lapses) > 0 || hasSync {
 		b = AppendLapses(b, i.Lapses)
@@ -160,7 +161,7 @@ func DecodeInventory(body []byte) (*Inventory, error) {
 	flags := r.Byte()
 	i := &Inventory{
 		Asks: flags&flagAsks != 0, Answers: flags&flagAnswers != 0, Leaves: flags&flagLeaves != 0,
-		Replica: flags&flagReplica != 0, Echoes: flags&flagEchoes != 0,
+		Replica: flags&flagReplica != 0,
 	}
 	i.Patterns = readTexts(r)
 	for n := r.Count(); n > 0 && r.Err == nil; n-- {
@@ -169,7 +170,8 @@ func DecodeInventory(body []byte) (*Inventory, error) {
 		i.Logs = append(i.Logs, x)
 	}
 	i.Breaks, i.Resets = r.Uint64s(), r.Uint64s()
-	i.Horizon, i.Watermark = int64(r.Uvarint()), int64(r.Uvarint())
+	r.Uvarint() // unused
+	i.Watermark = int64(r.Uvarint())
 	i.Lapses = ReadLapses(r)
 	if len(r.Rest) > 0 {
 		i.Sync, i.Echo = int64(r.Uvarint()), int64(r.Uvarint())

@@ -25,7 +25,7 @@ func requireFormat[T interface{ Encode() []byte }](t *testing.T, decode func([]b
 	require.ErrorIs(t, err, codec.ErrTruncated)
 }
 
-// Frames are exchanged between releases. Those of ba286212 must decode, and new fields only
+// Frames are exchanged between releases. Those of 86969ebb must decode, and new fields only
 // follow at the end.
 func TestFormatOfRecords(t *testing.T) {
 	const earlier = "0000000000000007" + "050801" + "01" + "0161" + "06e807" +
@@ -57,10 +57,10 @@ func TestFormatOfInventories(t *testing.T) {
 	requireFormat(t, log.DecodeInventory, &log.Inventory{
 		Asks: true, Replica: true, Patterns: []string{"*"}, Breaks: []uint64{255},
 		Logs: []log.Extent{{Boot: 7, State: 1, Has: 8, Floor: 2, Age: 2 * time.Second}},
-	}, "09"+"01"+"012a"+"01"+"0000000000000007"+"01"+"0802d00f"+"01"+"00000000000000ff"+"000000")
+	}, "19"+"01"+"012a"+"01"+"0000000000000007"+"01"+"0802d00f"+"01"+"00000000000000ff"+"000000")
 
-	const earlier = "00" + "00" + "01" + "0000000000000007" + "01" + "080000" + "00" + "00" + "05"
-	i := &log.Inventory{Logs: []log.Extent{{Boot: 7, State: 1, Has: 8}}, Horizon: 5}
+	const earlier = "10" + "00" + "01" + "0000000000000007" + "01" + "080000" + "00" + "00" + "00"
+	i := &log.Inventory{Logs: []log.Extent{{Boot: 7, State: 1, Has: 8}}}
 	requireFormat(t, log.DecodeInventory, i, earlier+"00")
 	i.Watermark = 1000
 	requireFormat(t, log.DecodeInventory, i, earlier+"e807")
@@ -78,7 +78,7 @@ func TestInventoriesKeepAllFields(t *testing.T) {
 		{Asks: true, Patterns: []string{"a", "b"}},
 		{Answers: true, Breaks: []uint64{1, 2}},
 		{Leaves: true, Resets: []uint64{3, 4}},
-		{Replica: true, Horizon: 5, Watermark: 6},
+		{Replica: true, Watermark: 6},
 	} {
 		i.Logs = []log.Extent{{Boot: 7, State: 1, Has: 8, Floor: 2, Age: time.Second}, {Boot: 9, State: 4}}
 		got, err := log.DecodeInventory(i.Encode())
@@ -119,7 +119,7 @@ func FuzzDecodeRecords(f *testing.F) {
 func FuzzDecodeInventory(f *testing.F) {
 	f.Add((&log.Inventory{
 		Answers: true, Patterns: []string{"a", "b"}, Logs: []log.Extent{{Boot: 7, State: 1, Has: 8}},
-		Breaks: []uint64{1}, Resets: []uint64{2, 3}, Horizon: 4, Watermark: 5,
+		Breaks: []uint64{1}, Resets: []uint64{2, 3}, Watermark: 5,
 		Lapses: []log.Lapse{{Patterns: []string{"a"}, Until: 6}},
 	}).Encode())
 	f.Fuzz(func(t *testing.T, body []byte) {

@@ -93,9 +93,10 @@ type gateway struct {
 	archive archived
 	// watermark is B's latest watermark whose earlier entries have all arrived: see [clock].
 	watermark int64
-	// sync, echo and echoes are B's latest [Inventory.Sync], [Inventory.Echo] and [Inventory.Echoes].
+	// sync and echo are B's latest [Inventory.Sync] and [Inventory.Echo].
 	sync, echo int64
-	echoes     bool
+	// isHeard is set once an inventory of B has arrived.
+	isHeard bool
 	// toldBy has the gateways that have sent all that they have of B's log, since B has stopped.
 	toldBy map[hub.Boot]bool
 

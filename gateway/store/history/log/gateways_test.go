@@ -91,7 +91,8 @@ func TestStartingGatewayCausesNoGaps(t *testing.T) {
 		isSynced := s.Sync()
 		s.Work()
 		for _, p := range []hub.Boot{other, stopped} {
-			s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: []Extent{{Boot: p, State: live}}})
+			logs := []Extent{{Boot: p, State: live}}
+			s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Echo: s.clock.sync, Logs: logs})
 		}
 		require.Equal(t, tt.want == Recovered, isSynced(), name)
 		offset := s.end("a", s.now, s.self.watermark, nil) // from a gateway that has not found it yet
@@ -140,7 +141,7 @@ func TestPagesWaitForAGatewayThatMayHaveStarted(t *testing.T) {
 			s.Work()
 			for _, p := range []hub.Boot{other, stopped} {
 				logs := []Extent{{Boot: p, State: live}}
-				s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: logs})
+				s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Echo: s.clock.sync, Logs: logs})
 			}
 		}
 		assert.Equal(t, tt.isDone, isDone(), name)
@@ -171,7 +172,7 @@ func TestInventoryIsPassedOn(t *testing.T) {
 	require.Equal(t, Recovered, s.result("a", s.Offset("a")))
 	s.answer(other, Extent{Boot: stopped, State: live}, Extent{Boot: 9, State: complete, Age: rememberFor})
 	s.Up(4)
-	want := Inventory{Asks: true, Replica: true, Echoes: true}
+	want := Inventory{Asks: true, Replica: true}
 	want.Sync, want.Watermark, want.Logs = s.clock.sync, s.self.watermark, []Extent{
 		{Boot: self, State: live, Has: 1},
 		{Boot: other, State: live, Age: time.Minute},

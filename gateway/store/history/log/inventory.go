@@ -24,17 +24,13 @@ type Inventory struct {
 	Breaks []uint64
 	// Resets are the breaks of channels that the archive does not keep.
 	Resets []uint64
-	// Horizon is only read by ba286212, which refuses offsets of version 1 from before that time.
-	Horizon int64
 	// Watermark is the sender's own: see [clock]. It is 0 if it has only just started.
 	Watermark int64
 	// Lapses are those of the last day.
 	Lapses []Lapse
 	// Sync is the watermark of the sender's last [Log.Sync]. If A sends 10:00 there, B confirms it by
-	// sending 10:00 in Echo, which is 0 in other frames. Echoes is set if the sender confirms syncs.
-	// Gateways of ba286212 send none of the three.
+	// sending 10:00 in Echo, which is 0 in other frames.
 	Sync, Echo int64
-	Echoes     bool
 }
 
 // An Extent describes what a gateway has of a log.
@@ -51,7 +47,7 @@ type Extent struct {
 // ownInventory returns an inventory without the logs of others.
 func (l *Log) ownInventory() Inventory {
 	return Inventory{
-		Replica: l.cluster.replica, Patterns: l.rules.patterns, Watermark: l.self.watermark, Sync: l.clock.sync, Echoes: true,
+		Replica: l.cluster.replica, Patterns: l.rules.patterns, Watermark: l.self.watermark, Sync: l.clock.sync,
 		Logs: []Extent{{Boot: l.self.boot, State: live, Has: l.self.has, Floor: l.self.floor}},
 	}
 }
@@ -62,9 +58,6 @@ func (l *Log) inventory() Inventory {
 		h.Logs = append(h.Logs, Extent{o.boot, o.state, o.has, o.floor, now.Sub(o.stateSince)})
 	}
 	h.Breaks, h.Resets, h.Lapses = l.losses.breaks.ids, l.losses.resets.ids, l.lapses.all()
-	if l.memory.gone.evictedElsewhere > 0 {
-		h.Horizon = l.memory.gone.evictedElsewhere + Arrival.Milliseconds()
-	}
 	return h
 }
 
@@ -142,7 +135,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 			p.acked = max(p.acked, x.Has)
 			continue
 		}
-		// Skip logs that the sender is about to drop. Gateways of ba286212 can list those as unknown.
+		// Skip logs that the sender is about to drop.
 		isOld := x.State >= complete && x.Age >= neededFor
 		if !isOld && x.State != unknown {
 			l.compare(l.cluster.gateway(x.Boot), x, p)

@@ -264,9 +264,6 @@ func (l *Log) Work() {
 	needsOffsets := l.lapses.advance(l.clock.watermark, now)
 	l.open.ends = forgetWritten(l.open.ends, &l.open.savedBytes)
 	l.changes.replaced = forgetWritten(l.changes.replaced, &l.changes.replacedBytes)
-	if l.cluster.hasAllLogs() {
-		l.start.lateUntil = 0
-	}
 	l.sweep(now)
 	gapCause, offsets := l.gapCause, l.newOffsets || needsOffsets
 	l.gapCause, l.newOffsets = "", false

@@ -179,7 +179,7 @@ func (s *testStore) sync(t *testing.T) {
 func (s *testStore) echo() {
 	for _, p := range s.cluster.inState(live) {
 		logs := []Extent{{Boot: p.boot, State: live, Has: p.has}}
-		s.ReceiveInventory(p.boot, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: logs})
+		s.ReceiveInventory(p.boot, &Inventory{Replica: true, Watermark: s.self.watermark, Echo: s.clock.sync, Logs: logs})
 	}
 }
 

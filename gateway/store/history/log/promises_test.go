@@ -210,7 +210,7 @@ func TestVersion1WithFullMemory(t *testing.T) {
 }
 
 // A cluster starts, and only the archive's latest messages fit into its memory. Earlier offsets of
-// version 1 get a gap on all gateways, including those of ba286212.
+// version 1 get a gap on all gateways.
 func TestVersion1AfterAPartialLoad(t *testing.T) {
 	s := newStartingStore()
 	s.keepAll()
@@ -224,7 +224,6 @@ func TestVersion1AfterAPartialLoad(t *testing.T) {
 	}
 	require.Equal(t, Evicted, s.result("a", saved(since)))
 	require.Equal(t, Recovered, s.result("a", saved(since.Add(time.Minute))))
-	require.WithinDuration(t, since.Add(Arrival), time.UnixMilli(s.inventory().Horizon), time.Millisecond)
 }
 
 // An answer comes after its question on all gateways, whatever their clocks say. If they are far

@@ -24,7 +24,7 @@ type Records struct {
 	// Retried has the numbers of the messages that a second gateway may have accepted, too: see
 	// retries.go.
 	Retried []uint64
-	// Missed is set if the frame has cuts or a floor, unless it is from a gateway of ba286212.
+	// Missed is set if the frame has cuts or a floor.
 	Missed *Missed
 }
 
@@ -180,7 +180,7 @@ func (l *Log) applyCut(origin *gateway, r *Records, i int, isBorrowed bool) (nee
 		return false
 	}
 	// A gateway that has fallen behind may know of a failover that the sender had not noticed yet.
-	if c.rule.Keep > 0 && (r.Missed == nil || l.cluster.replica) {
+	if c.rule.Keep > 0 && l.cluster.replica {
 		isLost := isBorrowed && cut.At >= l.clock.started // the sender may not keep the channel
 		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At}, isLost)
 	}

@@ -63,10 +63,6 @@ type start struct {
 	isLoading, isRestored bool
 	// isClean is set if the archive has everything of the previous cluster: see [Past.Clean].
 	isClean bool
-	// lateUntil matters during an upgrade from release ba286212, whose gateways can load the archive
-	// after their start, and then send its messages here. It is the time of the newest of those
-	// messages. Readers use the table up to that time: see [Log.incompleteUntil].
-	lateUntil int64
 }
 
 // IsReplica reports whether this gateway has finished its start. That never changes back.

@@ -92,7 +92,7 @@ func (l *Log) HasCopies(channel string, since int64) bool {
 
 // incompleteUntil returns the time up to which the archive may have messages that the memory lacks.
 func (l *Log) incompleteUntil() int64 {
-	return max(l.losses.brokenAt, l.start.lateUntil, l.memory.gone.evictedElsewhere)
+	return max(l.losses.brokenAt, l.memory.gone.evictedElsewhere)
 }
 
 // firstReliable returns the index of the first entry of a channel that readers may use. In a kept
