@@ -150,8 +150,7 @@ func (r *rollouts) standStill(t *testing.T) {
 		pods, err := r.pods(ctx)
 		for i := range pods {
 			status := gatewayStatus(ctx, pods[i].Status.PodIP)
-			// Gateways of the previous release believe that the held one is starting.
-			if !strings.Contains(status, "a rollout is held") && !strings.Contains(status, "another gateway is starting") {
+			if !strings.Contains(status, "a rollout is held") {
 				return fmt.Errorf("%s: %s", pods[i].Name, status)
 			}
 		}
