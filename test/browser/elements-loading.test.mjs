@@ -34,12 +34,10 @@ test('a badge or a closed popup loads at most 35 kB, and a chat 130 kB', async (
   assert.ok(sizes.first <= 35_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 130_000, JSON.stringify(sizes));
 });
 
-/** Returns a file of the latest release. Until a release has the elements, that is their first version. */
+/** Returns a file of the latest release. */
 function released(path) {
   const run = (program, ...args) => execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
-  const [release, file] = [run('bash', '-c', '. hack/lib.sh && previous_release'), `${ASSETS}/starling-ui/de.js`];
-  const commit = run('git', 'ls-tree', release, file) ? release : run('git', 'log', '-1', '--diff-filter=A', '--format=%H', file);
-  return run('git', 'show', `${commit}:${ASSETS}${path}`);
+  return run('git', 'show', `${run('bash', '-c', '. hack/lib.sh && previous_release')}:${ASSETS}${path}`);
 }
 
 for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the later files', /starling-ui\//]]) {

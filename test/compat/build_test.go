@@ -76,7 +76,7 @@ func (r release) extract(t *testing.T) string {
 
 func (r release) extractTo(t *testing.T, folder string) string {
 	t.Helper()
-	archive := tar.NewReader(bytes.NewReader(git(t, "archive", string(r))))
+	archive := tar.NewReader(bytes.NewReader(r.git(t, "archive", string(r))))
 	for {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {

@@ -51,7 +51,7 @@ func update(t *testing.T, folder, paths, except string) {
 	included, excluded := regexp.MustCompile(paths), regexp.MustCompile(except)
 	matches := func(path string) bool { return included.MatchString(path) && !excluded.MatchString(path) }
 	cleared := map[string]bool{}
-	for path := range strings.SplitSeq(string(git(t, "ls-files", "-z", "--cached", "--others", "--exclude-standard")), "\x00") {
+	for path := range strings.SplitSeq(string(latest.git(t, "ls-files", "-z", "--cached", "--others", "--exclude-standard")), "\x00") {
 		if !matches(path) {
 			continue
 		}
@@ -120,8 +120,9 @@ func testJavaScriptPrograms(t *testing.T, r release, node string) {
 	client := r.withClient(t) + "/client/js"
 	require.NoError(t, os.RemoveAll(client+"/dist"))
 	require.NoError(t, os.CopyFS(client+"/dist", os.DirFS(root+"/client/js/dist")))
-	// This test reads private declarations, which are now in a folder.
-	amend(t, client+"/test/backend.test.mjs", "readdirSync(dist)", "readdirSync(dist, { recursive: true })")
+	if r.isBefore(firstWithFiles) { // this test reads private declarations, which are now in a folder
+		amend(t, client+"/test/backend.test.mjs", "readdirSync(dist)", "readdirSync(dist, { recursive: true })")
+	}
 	if r == firstWithRooms {
 		// A question whose request has failed no longer vanishes with the next one.
 		amend(t, client+"/test/ai.test.mjs", `length === 4, "the model's error"`, `length === 5, "the model's error"`)

@@ -25,6 +25,7 @@ type dump struct {
 	// fill lets the release, in a folder, store everything that it can.
 	fill    func(t *testing.T, folder string, c *cluster)
 	answers func(t *testing.T, folder string, g *gateway) object
+	flags   []string
 }
 
 // TestFormats checks that the databases of the releases open whole, and that their migrations are
@@ -34,10 +35,11 @@ func TestFormats(t *testing.T) {
 	t.Parallel()
 	now := build(t, root, "starling")
 	for _, d := range []dump{
-		{"format-1", firstWithStorage, fillMessages, messageAnswers},
-		{"format-4", firstWithRooms, fillRooms, roomAnswers},
-		{"format-7", firstWithNotices, fillRooms, roomAnswers},
-		{"format-10", firstWithRoles, fillRoles, roleAnswers},
+		{"format-1", firstWithStorage, fillMessages, messageAnswers, nil},
+		{"format-4", firstWithRooms, fillRooms, roomAnswers, nil},
+		{"format-7", firstWithNotices, fillRooms, roomAnswers, nil},
+		{"format-10", firstWithRoles, fillRoles, roleAnswers, nil},
+		{"format-14", firstWithFiles, fillFiles, fileAnswers, withFiles},
 	} {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel()
@@ -63,7 +65,7 @@ func (d dump) test(t *testing.T, now string) {
 	waiting := db.SQL("SELECT mid FROM starling.outbox ORDER BY id")
 	require.Len(t, waiting, 2)
 
-	c := newCluster(t, db)
+	c := newCluster(t, db, d.flags...)
 	c.start(t, "new", now)
 	g := c.gateways[0]
 	want := parse(t, answers)
@@ -95,7 +97,7 @@ func (d dump) test(t *testing.T, now string) {
 func (d dump) write(t *testing.T) {
 	t.Helper()
 	folder, db := d.release.withClient(t), postgrestest.Start(t)
-	c := newCluster(t, db)
+	c := newCluster(t, db, d.flags...)
 	c.start(t, "old", build(t, d.release.source(t), "starling"))
 	d.fill(t, folder, c)
 	answers := string(encode(d.answers(t, folder, c.gateways[0])))
@@ -111,7 +113,8 @@ func watchRows(db *postgrestest.Server) func() []string {
 		SELECT format('SELECT (%s)::text FROM starling.%I WHERE channel <> %L ORDER BY 1',
 			string_agg(quote_ident(column_name), ', '), table_name, 'kept:outbox')
 		FROM information_schema.columns
-		WHERE table_schema = 'starling' AND table_name IN ('messages', 'reads', 'memberships') GROUP BY table_name`)
+		WHERE table_schema = 'starling' AND table_name IN ('messages', 'reads', 'memberships', 'room_data', 'thread_reads')
+		GROUP BY table_name`)
 	return func() (rows []string) {
 		for _, query := range queries {
 			rows = append(rows, db.SQL(query)...)

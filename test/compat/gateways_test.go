@@ -21,6 +21,7 @@ func TestGateways(t *testing.T) {
 	before, now := build(t, latest.source(t), "starling"), build(t, root, "starling")
 	t.Run("upgrade and rollback", func(t *testing.T) { testUpgrade(t, before, now) })
 	t.Run("rooms and open messages", func(t *testing.T) { testRooms(t, before, now) })
+	t.Run("mentions, files and search", func(t *testing.T) { testFiles(t, before, now) })
 	t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
 	t.Run("migration", func(t *testing.T) { testMigration(t, before, now) })
 }

@@ -46,10 +46,12 @@ func (v *view) delete(mid string) {
 // A body has the fields of replies and of the protocol's own events.
 type body struct {
 	MID, Offset, Code string
+	URL               string
 	Payload           string
 	Rev               int
 	Recovered         bool
-	Channels          any // of an inbox
+	Channels          any   // of an inbox
+	Messages          []any // of the history
 }
 
 // A member speaks the protocol, because the clients hide offsets and repeated messages. It joins at

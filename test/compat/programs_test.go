@@ -15,14 +15,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/internal/need"
 )
 
 // needsProgram skips a test if a program is missing, except in CI.
 func needsProgram(t *testing.T, name string) {
 	t.Helper()
-	_, err := exec.LookPath(name)
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("needs " + name)
+	if _, err := exec.LookPath(name); err != nil {
+		need.Missing(t, "needs "+name)
 	}
 }
 

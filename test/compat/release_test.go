@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
+
+	"github.com/starling-realtime/starling/internal/need"
 )
 
 // A release is a commit that counts as released.
@@ -20,7 +22,7 @@ type release string
 const (
 	// latest is the only release whose gateways must work together with today's. hack/lib.sh names
 	// it, too.
-	latest = firstWithRoles
+	latest = firstWithFiles
 	// firstWithFiles has tables of format 14, mentions, search and the custom elements.
 	firstWithFiles release = "86969ebb"
 	// firstWithRoles has tables of format 10, the components and `starling dev`.
@@ -91,20 +93,14 @@ func needsAll(t *testing.T) {
 // root is the folder of the repository.
 const root = "../.."
 
-// git runs a git command in the repository.
-func git(t *testing.T, args ...string) []byte {
+// git runs a git command that needs the release in the repository.
+func (r release) git(t *testing.T, args ...string) []byte {
 	t.Helper()
-	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
-		t.Skip("this is not a git clone, so there is nothing to compare with")
-	}
-	shallow, _ := exec.CommandContext(t.Context(), "git", "-C", root, "rev-parse", "--is-shallow-repository").Output()
+	need.History(t, string(r))
 	var errs bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), "git", append([]string{"-C", root}, args...)...)
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
-	if err != nil && strings.TrimSpace(string(shallow)) == "true" {
-		require.NoError(t, err, "this clone lacks the releases to compare with: run `git fetch --unshallow`")
-	}
 	require.NoError(t, err, "git %s: %s", strings.Join(args, " "), errs.String())
 	return out
 }
@@ -116,7 +112,7 @@ func (r release) both(t *testing.T, path string) (before, after []byte) {
 	if r.isBefore(firstWithNotices) {
 		releasePath = strings.Replace(path, "gateway/edge/", "gateway/", 1)
 	}
-	before = git(t, "show", string(r)+":"+releasePath)
+	before = r.git(t, "show", string(r)+":"+releasePath)
 	after, err := os.ReadFile(filepath.Join(root, path))
 	require.NoError(t, err, "it existed in %s", r)
 	return before, after

@@ -21,7 +21,6 @@ func testRooms(t *testing.T, before, now string) {
 		`--set=auth.rules=[{channels: ["kept:*"], allow: [join, history], to: {type: Membership}}]`)
 	c.start(t, "old-1", before)
 	var payloads []string
-	hidePast := object{"hidePast": true}
 	for i, next := range []struct{ name, program string }{{"new", now}, {"old-2", before}} {
 		first := c.gateways[0]
 		lasting := first.open(t, "kept:ai")
@@ -29,11 +28,6 @@ func testRooms(t *testing.T, before, now string) {
 		second := c.gateways[1]
 		useRoom(t, fmt.Sprint("kept:there:", i), first, second)
 		useRoom(t, fmt.Sprint("kept:back:", i), second, first)
-		for _, g := range c.gateways {
-			err := call(t, http.MethodPut, "http://"+g.Address()+"/v1/channels/kept:past/memberships/sue", hidePast, nil)
-			require.Error(t, err, "the old gateway would show the past")
-		}
-		require.Empty(t, c.db.SQL("SELECT 1 FROM starling.memberships WHERE member = 'sue'"))
 		second.end(t, first.open(t, "kept:ai"))
 		first.end(t, second.open(t, "kept:ai"))
 		c.stop(t, first.Name)

@@ -67,7 +67,7 @@ func sample(schema map[string]any) any {
 func TestSamples(t *testing.T) { eachRelease(t, testSamples) }
 
 func testSamples(t *testing.T, r release) {
-	files := strings.Fields(string(git(t, "ls-tree", "--name-only", string(r), "config/samples/")))
+	files := strings.Fields(string(r.git(t, "ls-tree", "--name-only", string(r), "config/samples/")))
 	require.NotEmpty(t, files)
 	for _, path := range files {
 		before, _ := r.both(t, path)

@@ -21,8 +21,9 @@ func TestTypes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			needsPackage(t, name)
-			r := firstWithFiles
-			r.check(t, "types of client/"+name, typeBreaks(t, built(r, t), root+"/client/"+name))
+			eachSince(t, firstWithFiles, func(t *testing.T, r release) {
+				r.check(t, "types of client/"+name, typeBreaks(t, built(r, t), root+"/client/"+name))
+			})
 		})
 	}
 }
@@ -53,7 +54,7 @@ func TestRepairedPrograms(t *testing.T) {
 	needsPackage(t, "ui")
 	folder := t.TempDir()
 	link(t, root+"/client/ui", folder+"/node_modules/@starling/ui")
-	write(t, folder+"/labels.ts", string(git(t, "show", string(firstWithRoles)+":client/ui/src/labels.ts")))
+	write(t, folder+"/labels.ts", string(firstWithRoles.git(t, "show", string(firstWithRoles)+":client/ui/src/labels.ts")))
 	write(t, folder+"/app.ts", `import type { Labels } from "@starling/ui";
 		import { checkMessage } from "@starling/ui/check";
 		import { english } from "./labels.js";
