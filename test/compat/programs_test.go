@@ -125,6 +125,9 @@ func try(t *testing.T, folder, program string, args ...string) (string, error) {
 	return string(out), err
 }
 
+// mayChange matches the changes of the types that only Starling implements.
+var mayChange = regexp.MustCompile(`^(gateway: Cluster|gateway: ClusterHost|hub: Replicator)[.:]`)
+
 // goBreaks returns the incompatible changes of a package's exported API between two folders.
 func goBreaks(t *testing.T, apidiff, before, now, path string) []string {
 	t.Helper()
@@ -132,8 +135,9 @@ func goBreaks(t *testing.T, apidiff, before, now, path string) []string {
 	run(t, before, apidiff, "-w", data, "./"+path)
 	var found []string
 	for line := range strings.Lines(run(t, now, apidiff, "-incompatible", data, "./"+path)) {
-		if change, ok := strings.CutPrefix(strings.TrimSpace(line), "- "); ok {
-			found = append(found, path+": "+change)
+		change, ok := strings.CutPrefix(strings.TrimSpace(line), "- ")
+		if ok && !mayChange.MatchString(path+": "+change) {
+			found = append(found, path+": "+strings.ReplaceAll(change, "github.com/starling-realtime/starling/", ""))
 		}
 	}
 	return found

@@ -2,10 +2,10 @@ package compat
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -124,22 +124,20 @@ func (r release) check(t *testing.T, area string, found []string) {
 	t.Helper()
 	text, err := os.ReadFile("accepted.yaml")
 	require.NoError(t, err)
-	accepted := map[release]map[string]map[string]string{}
+	accepted := map[release]map[string]map[string][]string{}
 	require.NoError(t, yaml.UnmarshalStrict(text, &accepted))
 	left := slices.Clone(found)
 	for _, since := range releases()[:slices.Index(releases(), r)+1] {
-		for pattern, reason := range accepted[since][area] {
-			require.NotEmpty(t, reason, "accepted.yaml: %s: add the reason", pattern)
-			matches := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$").MatchString
-			if since == r && !slices.ContainsFunc(found, matches) {
-				t.Errorf("accepted.yaml lists a difference that does not exist, remove it: %s: %s: %s", r, area, pattern)
+		for _, difference := range slices.Concat(slices.Collect(maps.Values(accepted[since][area]))...) {
+			if since == r && !slices.Contains(found, difference) {
+				t.Errorf("accepted.yaml lists a difference that does not exist, remove it: %s: %s: %s", r, area, difference)
 			}
-			left = slices.DeleteFunc(left, matches)
+			left = slices.DeleteFunc(left, func(other string) bool { return other == difference })
 		}
 	}
 	if len(left) > 0 {
 		t.Errorf("users of %s rely on this:\n  %s\nKeep it working, for example under its old name. "+
-			"If the difference does not affect them, add it to test/compat/accepted.yaml, under %q, with the reason.",
+			"If the difference does not affect them, add it to test/compat/accepted.yaml, under %q and the reason.",
 			r, strings.Join(left, "\n  "), area)
 	}
 }
@@ -155,7 +153,11 @@ func testSchemas(t *testing.T, r release) {
 	} {
 		t.Run(area, func(t *testing.T) {
 			before, after := r.both(t, path)
-			r.check(t, area, breaks(parse(t, before), parse(t, after)))
+			found := breaks(parse(t, before), parse(t, after))
+			for i := range found {
+				found[i] = strings.TrimPrefix(found[i], "spec.versions[v1alpha1].schema.openAPIV3Schema.")
+			}
+			r.check(t, area, found)
 		})
 	}
 }
