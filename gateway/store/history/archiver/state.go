@@ -208,7 +208,7 @@ func (s *State) NextBatch(always bool) *Batch {
 	rows := s.stride.Size(log.BatchRows)
 	if s.isArchiver() {
 		// A gateway that becomes the archiver writes the latest messages again. The previous one
-		// may have run release ba286212, which left out the retries that it had hidden.
+		// may have skipped a retry when its memory was full, whose subscribers then need a gap.
 		var repeatFrom time.Time
 		if !s.wroteForAll {
 			repeatFrom = s.cfg.Now().Add(-log.Arrival)

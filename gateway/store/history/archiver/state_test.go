@@ -294,8 +294,8 @@ func TestOneGatewayWrites(t *testing.T) {
 	require.True(t, g.IsArchiver())
 }
 
-// A gateway that begins to write repeats the latest messages: the one before may have taken them
-// for retries of others, which it has not written either.
+// A gateway that begins to write repeats the latest messages: the one before may have skipped a
+// retry among them.
 func TestNextWriterRepeatsTheLatest(t *testing.T) {
 	c := newCluster(t)
 	a, b := c.join(1), c.join(2)
