@@ -31,10 +31,10 @@ type FileAddress struct {
 
 // Upload stores the first size bytes of content, such as an [os.File] or a [bytes.Reader]. It
 // requires [ActionPublish]. Without a connection, it waits for one. An interrupted transfer is
-// repeated, up to ten times.
+// repeated, up to ten times. Attempts while the client has no connection don't count.
 //
-// The error wraps [errors.ErrUnsupported] if the gateway lacks [FeatureFiles], or an [*Error], such
-// as with [CodeTooLarge] or [CodeQuotaExceeded].
+// The error wraps [errors.ErrUnsupported] if the gateway lacks [FeatureFiles], [ErrMemberChanged],
+// or an [*Error], such as with [CodeTooLarge] or [CodeQuotaExceeded].
 func (ch *Channel) Upload(ctx context.Context, name string, content io.ReaderAt, size int64) (File, error) {
 	var file File
 	t := transfer{c: ch.c, typ: "upload"}

@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -240,4 +242,54 @@ func TestADownloadOnlyTimesOutWhenItStalls(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "slow", got.String())
 	})
+}
+
+func TestAnUploadWaitsOutAnOutageButNotForAnotherMember(t *testing.T) {
+	for member, want := range map[string]error{"ann": nil, "ben": client.ErrMemberChanged} {
+		t.Run(member, func(t *testing.T) {
+			play(t, func(t *testing.T, s *script) {
+				var serving sync.WaitGroup
+				defer serving.Wait()
+				var offline, filesOffline atomic.Bool
+				opts := numberedTokens()
+				opts.Proxy = func(r *http.Request) (*url.URL, error) {
+					return map[string]*url.URL{"/v1/files/f": {Scheme: "http", Host: "proxy:1"}}[r.URL.Path], nil
+				}
+				opts.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+					if offline.Load() || (address == "proxy:1" && filesOffline.Load()) {
+						return nil, errors.New("offline")
+					}
+					if address != "proxy:1" {
+						return s.dial(ctx, network, address)
+					}
+					here, there := net.Pipe()
+					serving.Go(func() {
+						_, _ = http.ReadRequest(bufio.NewReader(there))
+						_, _ = io.WriteString(there, "HTTP/1.1 200 OK\r\n\r\n{}")
+					})
+					return here, nil
+				}
+				c, err := client.New("ws://gateway", opts)
+				require.NoError(t, err)
+				defer func() { require.NoError(t, c.Close()) }()
+				p := s.accept()
+				p.say(`{"type":"welcome","payload":{"memberId":"ann","gateway":"a","features":["files"]},"ts":1}`)
+				room, _ := s.room(c, p)
+				done := async(func() (client.File, error) { return room.Upload(t.Context(), "f", strings.NewReader(""), 0) })
+				offline.Store(true)
+				filesOffline.Store(true)
+				p.reply(p.expect("upload"), `{"url":"v1/files/f"}`)
+				synctest.Wait()
+				p.cut()
+				time.Sleep(10 * time.Minute)
+				offline.Store(false)
+				p = s.welcomeAs(member)
+				p.reply(p.expect("join"), `{}`)
+				filesOffline.Store(false)
+				p.keepAlive(time.Minute)
+				_, err = done()
+				require.ErrorIs(t, err, want)
+			})
+		})
+	}
 }

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxTransferFailures limits the failures of a transfer without progress. With the default
-	// backoff, they take longer than a restart of all gateways.
+	// maxTransferFailures limits the failures of a transfer without progress, while the client has a
+	// connection. With the default backoff, they take longer than it takes to notice a dead one.
 	maxTransferFailures = 10
 	// stallTimeout is how long a transfer may move no bytes.
 	stallTimeout = time.Minute
@@ -32,6 +32,8 @@ type transfer struct {
 	typ     string
 	payload []byte
 	address FileAddress
+	// member is who has got the first address.
+	member string
 	// failures counts the attempts since the last progress.
 	failures int
 	retry    *retrier
@@ -70,7 +72,10 @@ func (t *transfer) run(ctx context.Context, attempt func(*http.Request) error) e
 		case isRefused, isLocal, t.address.URL == "":
 			return err
 		}
-		if t.failures++; t.failures > maxTransferFailures {
+		if t.c.Gateway() != "" {
+			t.failures++
+		}
+		if t.failures > maxTransferFailures {
 			return err
 		}
 		select {
@@ -89,6 +94,13 @@ func (t *transfer) try(ctx context.Context, attempt func(*http.Request) error) (
 		if t.address, err = t.c.fileAddress(ctx, t.typ, t.payload); err != nil {
 			return err
 		}
+	}
+	t.c.mu.Lock()
+	member := t.c.member
+	t.c.mu.Unlock()
+	t.member = cmp.Or(t.member, member)
+	if member != t.member {
+		return localError{ErrMemberChanged}
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, t.address.URL, http.NoBody)
 	if err != nil {
