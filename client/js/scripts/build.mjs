@@ -11,8 +11,8 @@ import { build } from "esbuild";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
-  "starling.min.js": { from: "index.ts", max: 11_500 },
-  "starling-messages.min.js": { from: "messages.ts", max: 14_500 },
+  "starling.min.js": { from: "index.ts", max: 12_500 },
+  "starling-messages.min.js": { from: "messages.ts", max: 15_500 },
 };
 const root = new URL("../", import.meta.url);
 const path = (name) => fileURLToPath(new URL(name, root));

@@ -18,6 +18,7 @@ import { View } from "./ai/view.js";
 import type { Channel } from "./channel/channel.js";
 import { Emitter } from "./base/emitter.js";
 import { StarlingError } from "./base/errors.js";
+import type { Author } from "./connection/identity.js";
 import { randomId } from "./base/platform.js";
 
 export type { TurnRequest };
@@ -39,8 +40,8 @@ interface Waiting<M extends UIMessage> {
   seen: ReadonlySet<Turn<M> | undefined> | undefined;
   /** The id of the question that is shown for it. */
   questionId: string | undefined;
-  /** The `connect` after which it was made, if the client did not know the member yet, or 0. */
-  author: number;
+  /** Who has made it. */
+  author: Author;
 }
 
 const toolOf = ({ parts }: UIMessage, matches: ToolMatch) => parts.filter(isToolUIPart).findLast(matches);
@@ -93,12 +94,12 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     this.#sdk = this.#newSdk();
     this.#locks = new Locks(channel, () => view.showSoon());
     const { client } = channel;
-    const { asking: author } = client;
+    const { author } = client.getIdentity();
     this.#ends = [
       client.on("status", () => view.showSoon()),
       channel.on("starling:reset", (isConnecting: boolean) => isConnecting || view.discard()),
       // A chat that was opened after `connect` is already that of the next member.
-      client.on("reset", () => author >= client.kept || this.#reset()),
+      client.on("reset", () => client.getIdentity().standingOf(author) === "pending" || this.#reset()),
       () => this.#locks.release(),
     ];
   }
@@ -278,7 +279,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   #enqueue(start: () => Promise<void>, shown?: { id: string; reading: Promise<void> }, needsTurns = !shown) {
     const [view, { client }, reading] = [this.#view, this.#view.channel, shown?.reading];
     const seen = this.loading ? undefined : new Set(view.turns.all);
-    const call: Waiting<M> = { isStopped: false, seen, questionId: shown?.id, author: client.asking };
+    const call: Waiting<M> = { isStopped: false, seen, questionId: shown?.id, author: client.getIdentity().author };
     const isReady = () => (needsTurns ? view.isBuilt : !client.asking);
     const mayStart = () => !this.#isBusy && this.#pending === 0 && (call.isStopped || isReady());
     const run = async () => {
@@ -435,10 +436,10 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
 
   /** Forgets everything of the previous member. The questions since `connect` are those of the next one. */
   #reset(): void {
-    const { kept } = this.#view.channel.client;
+    const identity = this.#view.channel.client.getIdentity();
     [this.#failure, this.#cleared, this.#approved] = [undefined, undefined, undefined];
     for (const call of this.#calls) {
-      if (call.author >= kept && call.questionId !== undefined) continue;
+      if (identity.standingOf(call.author) === "pending" && call.questionId !== undefined) continue;
       call.isStopped = true;
       this.#calls.delete(call);
     }

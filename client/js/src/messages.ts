@@ -2,6 +2,7 @@
 // program's calls and the channel's events to the parts in list/.
 
 import type { Channel } from "./channel/channel.js";
+import { memberOf } from "./list/doubt.js";
 import { Emitter } from "./base/emitter.js";
 import { Events } from "./list/events.js";
 import { type Change, type Item, type ItemOf, NONE, remember } from "./list/item.js";
@@ -13,7 +14,7 @@ import { randomId } from "./base/platform.js";
 import { isHidden, onVisibility, Reading } from "./list/reading.js";
 import type { Appended, Deleted, Gap, Published } from "./base/types.js";
 import { FirstUnread, mayBeUnread } from "./list/unread.js";
-import { memberOf } from "./list/unsent.js";
+import { Unsent } from "./list/unsent.js";
 import { Watched } from "./list/watched.js";
 
 export type { Item, ItemOf, SendOptions };
@@ -64,6 +65,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #events: Events;
   #pages: Pages;
   #outgoing: Outgoing;
+  #unsent: Unsent;
   #watched: Watched;
   #reading: Reading;
   #unread: FirstUnread;
@@ -80,22 +82,22 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const changed = () => this.#changed();
     const events = new Events(channel, options);
     const outgoing = new Outgoing(channel, options, {
-      _shows: (item) => events._isListed(item) || events._isRelated(item),
-      _aboutOf: (item) => events._aboutOf(item),
-      _hasHistory: () => events._hasHistory,
-      _expect: () => this.#expect(),
-      _midOf: (key) => [...events._rows, ...events._related._all].find((item) => item.key === key)?.mid,
-      _delete: (item) => this.#delete(item),
-      _wrote: (item) => this.#wrote(item),
-      _changed: changed,
+      shows: (item) => events._isListed(item) || events._isRelated(item),
+      aboutOf: (item) => events._aboutOf(item),
+      hasHistory: () => events._hasHistory,
+      expect: () => this.#expect(),
+      midOf: (key) => [...events._rows, ...events._related._all].find((item) => item.key === key)?.mid,
+      delete: (item) => this.#delete(item),
+      wrote: (item) => this.#wrote(item),
+      changed,
     });
     const pages = new Pages(channel, events, { limit, related, around }, {
       _reloading: (gap) => this.#reloading(gap),
       _loaded: (page) => this.#loaded(page),
       _received: (event) => this.#received(event),
       _lost: (item) => {
-        outgoing._lost(item);
-        return [...outgoing._items].some(({ key }) => key === item.key);
+        this.#unsent.lost(item.mid);
+        return outgoing.items.some(({ key }) => key === item.key);
       },
       _missed: (gap) => this._emit("gap", gap),
       _changed: changed,
@@ -103,12 +105,13 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#channel = channel;
     this.#events = events;
     this.#outgoing = outgoing;
+    this.#unsent = Unsent.of(channel);
     this.#pages = pages;
     this.#watched = new Watched(channel, events, pages, changed);
     this.#unread = new FirstUnread(channel, events, pages, changed);
     this.#reading = new Reading(channel, changed, options.thread);
     this.#ends = this.#listen();
-    outgoing._adopt();
+    this.#unsent.adopt();
     if (channel.state === "joined") pages._load();
   }
 
@@ -160,17 +163,17 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       error: undefined, related: NONE, deleted: false, payload: copy(payload), ...(about && { about }),
     };
     this.#wrote(item);
-    this.#outgoing._send(item, options);
+    this.#outgoing.send(item, options);
   }
 
   /** Sends a failed message again. */
   retry({ key }: Pick<Item, "key">): void {
-    this.#outgoing._retry(key);
+    this.#unsent.retry(key);
   }
 
   /** Removes a failed message. */
   discard({ key }: Pick<Item, "key">): void {
-    this.#outgoing._discard(key);
+    this.#unsent.discard(key);
   }
 
   /** Changes a message and shows it at once. Rejects if that fails, and then shows the message as before. */
@@ -188,7 +191,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
    * code `too_late` if it may stay published.
    */
   async delete(item: Item): Promise<void> {
-    return item.mid ? this.#delete(item) : this.#outgoing._withdraw(item);
+    return item.mid ? this.#delete(item) : this.#outgoing.withdraw(item);
   }
 
   /** Loads older messages, if there are any. If that fails, `more` says whether to try again. */
@@ -238,7 +241,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     for (const end of this.#ends.splice(0)) end();
     this.#pages._close();
     this.#reading._close();
-    this.#outgoing._close();
+    this.#outgoing.close();
   }
 
   /** Follows the channel. Returns the functions that stop it. */
@@ -270,7 +273,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         if (state === "left" || state === "refused") pages._stale = true;
         else if (state === "joined" && pages._stale) pages._load();
         else if (pages._stale) this.#changed();
-        if (state === "refused") this.#outgoing._adopt();
+        if (state === "refused") this.#unsent.adopt();
       }),
       onVisibility(() => {
         // A hidden page may be closed or frozen at any time.
@@ -287,7 +290,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#reading._close(false);
     this.#reading = new Reading(this.#channel, () => this.#changed(), this.#events._thread);
     this.#seenLater = undefined;
-    this.#outgoing._reset();
+    this.#unsent.adopt();
     this.#changed();
   }
 
@@ -301,7 +304,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   #show() {
     if (this.#shown) return this.#shown;
-    const items = this.#events._show([...this.#outgoing._items], (key) => this.#outgoing._isWithdrawn(key));
+    const items = this.#events._show(this.#outgoing.items, (key) => this.#outgoing.isWithdrawn(key));
     return (this.#shown = { _items: items, _firstUnread: this.#unread._among(items, this.#reading._mark) });
   }
 
@@ -356,7 +359,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #reloading(gap: Gap | undefined): void {
     const { _stale: isStale } = this.#pages;
     this.#reading._reset(Boolean(gap));
-    if (isStale) this.#outgoing._adopt();
+    if (isStale) this.#unsent.adopt();
     if ((isStale || gap?.reason === "away") && !this.#events._thread) void this.#reading._load();
   }
 
@@ -397,7 +400,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (!isListed && !events._isRelated(event)) return isMention ? this.#changed() : undefined;
     let item = events._item(event);
     const isNew = !events._get(item.mid);
-    if (isNew && item.own) item = this.#outgoing._received(item);
+    if (isNew && item.own) item = { ...item, key: this.#unsent.keyOf(item.mid) ?? item.key };
     if (isListed) {
       const previous = events._place(item);
       // While the list loads, messages from the history may arrive.

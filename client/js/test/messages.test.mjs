@@ -43,7 +43,7 @@ class Fake {
   client = { status: { memberId: "ada" }, unread: async () => ({ unread: {}, read: {} }) };
   #listeners = {};
   on(type, listener) {
-    this.#listeners[type] = listener;
+    (this.#listeners[type] ??= []).push(listener);
     return () => {};
   }
   onState() { return () => {}; }
@@ -53,7 +53,7 @@ class Fake {
   history() { return new Promise((resolve, reject) => { [this.reply, this.refuse] = [resolve, reject]; }); }
   publish() { return new Promise((_, reject) => { this.refusePublish = reject; }); }
   async markRead(mid) { this.read.push(mid); }
-  event(n, more) { this.#listeners["*"](n, message(n, more)); }
+  event(n, more) { for (const listener of this.#listeners["*"]) listener(n, message(n, more)); }
   async answer(numbers) {
     this.reply({ messages: numbers.map((n) => message(n)), more: false });
     await new Promise(setImmediate);

@@ -5,8 +5,9 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
 import { outboxOf } from "@starling/client/sharing";
+import { reactive } from "@vue/reactivity";
 import { dice } from "./lib/script.mjs";
-import { openTab } from "./lib/tab.mjs";
+import { openTab, storageIn } from "./lib/tab.mjs";
 
 const LONG = { skip: Boolean(process.env.SHORT) };
 
@@ -85,6 +86,46 @@ test("no sequence of failures, reloads and sign-ins doubles, reorders or misattr
     assert.deepEqual(sent, seed % 2 ? written.filter((text) => sent.includes(text)) : written, `seed ${seed}`);
     for (const { from, payload } of tab.gateway.events) assert.ok(payload.startsWith(from), `seed ${seed}`);
   }
+});
+
+test("after disconnect(), what the next member writes is theirs, also without a gateway", async (t) => {
+  const tab = openTab(t);
+  const { client, say } = await open(tab);
+  tab.gateway.cut();
+  client.disconnect();
+  tab.session = "ben";
+  say("by ben");
+  await tab.tick(10_000);
+  assert.deepEqual(Object.keys(tab.storage), ['starling ["ben","room"]']);
+  await online(tab);
+  assert.deepEqual(tab.gateway.stored, ["ben room by ben"]);
+});
+
+test("a copy of a tab does not send what was sent or taken back, also after the tabs' notes have expired", async (t) => {
+  const tab = openTab(t);
+  const notes = {};
+  globalThis.localStorage = storageIn(() => notes);
+  t.after(() => delete globalThis.localStorage);
+  const { say, list } = await open(tab);
+  tab.gateway.cut();
+  await tab.tick();
+  say("one", "oops");
+  await tab.tick();
+  const copy = { ...tab.storage };
+  await list.delete(list.items[1]);
+  await online(tab);
+  const loadCopy = async () => {
+    tab.storage = { ...copy };
+    return shown((await open(tab)).list);
+  };
+  await tab.tick(HOUR);
+  assert.deepEqual([await loadCopy(), Object.keys(notes).length], [["one sent"], 2]);
+  assert.doesNotMatch(JSON.stringify(notes), /"one"|oops|"ada"/);
+  const { now } = Date;
+  Date.now = () => now() + 8 * 24 * HOUR;
+  const late = await loadCopy();
+  Date.now = now;
+  assert.deepEqual([late, tab.gateway.stored], [["one sent", "one failed", "oops failed"], inRoom("one")]);
 });
 
 test("without the option, a message fails after 100 s, and stays so after a reload with an outbox", async (t) => {
@@ -336,6 +377,14 @@ for (const [what, storage, expected] of [
     assert.doesNotMatch(JSON.stringify(tab.storage), /First|Second|one/);
   });
 }
+
+test("a list sends through a channel that a store has wrapped in a Proxy", async (t) => {
+  const tab = openTab(t);
+  const client = tab.load();
+  (await open(tab, { client: { channel: (name) => reactive(client.channel(name)) } })).say("one");
+  await tab.tick();
+  assert.deepEqual(tab.gateway.stored, inRoom("one"));
+});
 
 test("nonsense in the storage costs no message", async (t) => {
   const tab = openTab(t, { "starling-ui": "{", "starling [": "1", 'starling ["ada","room"]': '[null,{"item":0},7]' });

@@ -5,7 +5,7 @@ import type { Changes } from "./conversation.js";
 import { isListOf, isQuestion, isResult, type ToolResult } from "./payload.js";
 import type { Channel } from "../channel/channel.js";
 import { shared } from "../base/shared.js";
-import { memberOf } from "../list/unsent.js";
+import { memberOf } from "../list/doubt.js";
 
 export interface Draft<M extends UIMessage> extends Changes<M> {
   /** The questions that wait for this tab's previous answer. */
@@ -54,9 +54,10 @@ export class DraftStore<M extends UIMessage> {
 
   /** Returns a draft with the member's stored one, once the member is known. Otherwise returns the same one. */
   claim(draft: Draft<M>): Draft<M> {
-    const { fixed, asking } = this.#channel.client;
+    const { client } = this.#channel;
+    const { fixed } = client.getIdentity();
     const member = memberOf(this.#channel) || fixed;
-    if (asking || !member || member === this.#member) return draft;
+    if (client.asking || !member || member === this.#member) return draft;
     // A gateway may give the member of the options another id.
     const own: Draft<M> = this.#member && this.#member !== fixed ? EMPTY : draft;
     if (own === draft) this.save(EMPTY);

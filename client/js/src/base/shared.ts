@@ -1,5 +1,5 @@
 // State that all entry points share. Each is a bundle of its own, in two formats, so a variable in a
-// module would exist several times.
+// module would exist several times. Bundles of two releases can meet, so a state whose shape changes gets a new name.
 
 /** Returns the state with this name that belongs to an object, and creates it the first time. */
 export function shared<T>(owner: object, name: string, create: () => T): T {

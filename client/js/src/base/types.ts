@@ -449,7 +449,7 @@ export interface Progress {
   cancel?(): void;
   /** Whether it has failed, although a gateway may have accepted it. */
   isInDoubt?: boolean;
-  /** The client's `asked` when the message was written. A repetition must not pass to the next member. */
+  /** The `Author` who wrote the message. A repetition must not pass to the next member. */
   author?: number;
 }
 

@@ -34,8 +34,8 @@ function hashOf(data: unknown): number {
 
 /** What a channel needs from its client. @internal */
 interface Owner {
-  /** Not 0 while it is unknown who is signed in. */
-  readonly asking: number;
+  /** Whether the client is waiting to learn who is signed in. */
+  readonly asking: boolean;
   /** Sends a request as soon as possible, and repeats it if necessary: see Queue. */
   _request(request: Request, payload: object): Promise<any>;
   /** Subscribes the channel on all connections, including later ones. */

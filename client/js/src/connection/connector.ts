@@ -5,6 +5,7 @@
 
 import { Connection, NO_WELCOME } from "./connection.js";
 import { ClosedError, type Refusal, RefusedError, StarlingError, TokenError } from "../base/errors.js";
+import type { Author, Identity } from "./identity.js";
 import { now, randomId, resolve } from "../base/platform.js";
 import { Tokens } from "./token.js";
 import { type Dial, webSocketDial } from "./transport.js";
@@ -30,14 +31,11 @@ const RESTART_WAIT_MS = 3_000;
 const LONG_WAIT_MS = 5_000;
 
 export interface ConnectorListener {
-  /** The member of the earlier connections, or "". */
-  readonly member: string;
-  /** How often the client has asked who is signed in. */
-  readonly asked: number;
-  /** The previous member's connections are closed. Another has been signed in since the question `asked`. */
-  _replaced(asked?: number): void;
-  /** No token has shown who was signed in before the question `asked`. */
-  _unknownBefore(asked: number): void;
+  getIdentity(): Identity;
+  /** The previous member's connections are closed. Another has been signed in since this author's question. */
+  _replaced(author?: Author): void;
+  /** The first token has come, so earlier authors may be doubtful now. */
+  _named(): void;
   /** The status may have changed. */
   _changed(): void;
   /** A connection is open and can join channels. Call _takeOver when it has. */
@@ -58,6 +56,8 @@ export class Connector {
   _next: Connection | undefined;
   /** When the next attempt is due, as of Date.now(), or 0. */
   _retryAt = 0;
+  /** Whether `_rest` has ended the connections. */
+  _isResting = false;
   /** All connections, including replaced ones until their overlap is over. */
   #connections = new Set<Connection>();
   /** The last attempt to give the gateway a new token. */
@@ -100,10 +100,6 @@ export class Connector {
     return this.#route?._address ?? "";
   }
 
-  get _subject(): unknown {
-    return this.#running ? this.#tokens._subject : undefined;
-  }
-
   /** The connections that can join channels: the open ones that have not been replaced. */
   get _usable(): Connection[] {
     return [this._current, this._next].filter((connection) => connection?._open) as Connection[];
@@ -122,18 +118,19 @@ export class Connector {
 
   /** Like #connect, also if it was stopped. */
   _start(): void {
+    if (!this.#running && !this._isResting) {
+      this.#tokens = new Tokens(this.#options, this.#listener.getIdentity(), (verdict, author) => {
+        if (verdict === "first") this.#listener._named();
+        if (verdict === "other") this.#reconnectAsOther(author);
+      });
+    }
     if (!this.#running) {
-      // Somebody else may have signed in.
-      const tokens: Tokens = (this.#tokens = new Tokens(this.#options, (asked, isFirst) => {
-        if (!this.#running || tokens !== this.#tokens) return;
-        if (isFirst) this.#listener._unknownBefore(asked);
-        else this.#reconnectAsOther(asked);
-      }, this.#listener));
       this.#route = undefined;
       this.#attempts = 0;
       this.#isExplained = false;
     }
     this.#running = true;
+    this._isResting = false;
     this.#connect();
   }
 
@@ -163,8 +160,20 @@ export class Connector {
 
   /** Closes all connections for good. */
   _stop(): void {
-    this.#running = false;
+    this.#running = this._isResting = false;
+    this._stopAsking();
+    this._pause();
+  }
+
+  _stopAsking(): void {
     this.#tokens?._stop();
+  }
+
+  /** Closes all connections until `_start`. Open questions still get their answers, which tell who has written. */
+  _rest(): void {
+    this.#running = false;
+    this._isResting = true;
+    this.#tokens._drop();
     this._pause();
   }
 
@@ -189,15 +198,15 @@ export class Connector {
   }
 
   /** Ends everything of the previous member. next is the connection of the new one, if there is one yet. */
-  #replaceMember(next?: Connection, asked?: number): void {
+  #replaceMember(next?: Connection, author?: Author): void {
     this.#isReplacing = true;
     this.#closeExcept(next);
-    this.#listener._replaced(asked);
+    this.#listener._replaced(author);
   }
 
   /** Connects with the token of another member. An attempt that is waiting for a token gets that one. */
-  #reconnectAsOther(asked?: number): void {
-    this.#replaceMember(this._next?._transport ? undefined : this._next, asked);
+  #reconnectAsOther(author?: Author): void {
+    this.#replaceMember(this._next?._transport ? undefined : this._next, author);
     if (this.#running) this.#connect();
     this.#listener._changed();
   }
@@ -256,7 +265,7 @@ export class Connector {
     this.#attempts = 0;
     this.#isExplained = true;
     this.#tokens._sync(connection._answeredAt);
-    const { member } = this.#listener;
+    const { welcomed: member } = this.#listener.getIdentity();
     if (member && member !== connection._welcome.memberId) this.#replaceMember(connection);
     this.#listener._welcomed(connection);
     if (!this._current) this._takeOver();

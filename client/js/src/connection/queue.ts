@@ -3,6 +3,7 @@
 
 import type { Connection } from "./connection.js";
 import { QueueFullError, type RefusedError, StarlingError, TimeoutError } from "../base/errors.js";
+import type { Author } from "./identity.js";
 import { now, sizeOf } from "../base/platform.js";
 import type { Feature, Progress } from "../base/types.js";
 
@@ -31,10 +32,10 @@ export interface Request {
   /** How long it may wait despite `_once`. */
   _waitMs?: number;
   _progress?: Progress;
-  /** `Starling.asked`, if it belongs to whoever turns out to be signed in. */
-  _author?: number;
-  /** `Starling.asked` when it was made. */
-  _asked?: number;
+  /** Whose it is. */
+  _author?: Author;
+  /** Who was signed in when it was made. That is later than `_author` if a message is repeated. */
+  _sender?: Author;
   _timeoutMs?: number;
   /** The payload to send instead if the gateways are too old for `about`. */
   _withoutAbout?: string;
@@ -171,16 +172,16 @@ export class Queue {
   }
 
   /**
-   * Fails all requests whose `_author` is before kept. With a channel, it fails those that need to be in it,
+   * Fails all requests, except those that isKept selects. With a channel, it fails those that need to be in it,
    * unless they are in flight and succeed.
    */
-  _clear(err: StarlingError, channel?: string, kept = Infinity): void {
+  _clear(err: StarlingError, channel?: string, isKept?: (request: Request) => boolean): void {
     if (channel === undefined) {
       clearTimeout(this.#timer);
       this.#byChannel.clear();
     }
     for (const item of this.#items) {
-      if (item._author! >= kept) continue;
+      if (isKept?.(item)) continue;
       if (channel === undefined) this.#fail(item, err);
       else if (item._channel === channel && !NEEDS_NO_JOIN.test(item._type)) {
         item._left = err;
@@ -189,9 +190,9 @@ export class Queue {
     }
   }
 
-  /** Fails the requests that change something, and were made before the question `asked`. */
-  _failWritesBefore(asked: number, err: StarlingError): void {
-    for (const item of this.#items) if (item._asked! < asked && !READS.test(item._type)) this.#fail(item, err);
+  /** Fails the selected requests if they change something. */
+  _failWrites(err: StarlingError, selects: (request: Request) => boolean): void {
+    for (const item of this.#items) if (selects(item) && !READS.test(item._type)) this.#fail(item, err);
   }
 
   /**

@@ -5,7 +5,9 @@ import { type Connection, isEvent } from "./connection.js";
 import { Connector, onWake } from "./connector.js";
 import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
+import { type Author, Identity, KNOWN_MEMBER } from "./identity.js";
 import { Queue, type Request } from "./queue.js";
+import { addCounters } from "./released.js";
 import type {
   ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions,
   SearchOptions, SearchPage, Status, Unread,
@@ -26,31 +28,16 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** Events that a backend sends to this member on all devices. They need no channel. */
   readonly direct: Direct<D> = new Receiver<any>() as any;
   #channels = new Map<string, Channel<any>>();
-  /** The channels to be in, each with `asked` at the time of its join. */
-  #wanted = new Map<Channel<any>, number>();
+  #identity: Identity;
+  /** The channels to be in, each with the author of its join. */
+  #wanted = new Map<Channel<any>, Author>();
   #connector: Connector;
   #queue: Queue;
   #phase: "idle" | "on" | "failed" | "closed" = "idle";
   #error: StarlingError | null = null;
   #status!: Status;
   #features: string[] | undefined;
-  /** Whether getToken failed when it was last asked who is signed in. */
-  #isInDoubt = false;
-  /** `asked` after the latest `connect` of a running client. */
-  #connectAsked = 0;
   #stopWatching: (() => void) | undefined;
-  /** The member that the options name, if nobody else can sign in. @internal */
-  declare fixed: string | undefined;
-  /** The member whose data the client has, also while there is no connection, or "". @internal */
-  member = "";
-  /** How often the client has asked who is signed in. @internal */
-  asked = 0;
-  /** The latest of these questions that is settled. What the program does after a later one waits. @internal */
-  known = 0;
-  /** No token has shown who was signed in before this question. @internal */
-  doubted = 0;
-  /** During a `reset`: what the program has done since this question belongs to the next member. @internal */
-  declare kept: number;
 
   /**
    * url is the address of /ws: ws, wss, http or https, or relative to the page. The client needs
@@ -58,7 +45,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    */
   constructor(url: string | URL, options: Options = {}) {
     super();
-    this.fixed = options.getToken ? undefined : options.member;
+    this.#identity = new Identity(options.getToken ? undefined : options.member);
+    addCounters(this, this.#identity);
     this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
     this.#connector = new Connector(`${url}`, options, this);
     this._changed();
@@ -69,14 +57,19 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return this.#status;
   }
 
-  /** `asked` while it is unknown who is signed in, and 0 otherwise. @internal */
-  get asking(): number {
-    return this.#phase === "on" && this.asked > this.known ? this.asked : 0;
+  /** Returns who is signed in. It is no getter, because stores would wrap the result in a Proxy. @internal */
+  getIdentity(): Identity {
+    return this.#identity;
   }
 
-  /** The `sub` of the latest token, which is known before a gateway answers. @internal */
-  get subject(): string | number | undefined {
-    return this.#connector._subject as string | number | undefined;
+  /** The member whom a gateway has welcomed, also while there is no connection, or "". @internal */
+  get member(): string {
+    return this.#identity.welcomed;
+  }
+
+  /** Whether the client is waiting to learn who is signed in. @internal */
+  get asking(): boolean {
+    return this.#phase !== "failed" && this.#identity.isAsking;
   }
 
   /** The absolute address of /ws, once a gateway has answered. @internal */
@@ -109,59 +102,61 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    * requests wait until `getToken` has shown who is signed in. While it fails, the member stays the same.
    */
   connect(): void {
-    if (this.#phase === "on") {
-      void this.#identify();
-      this.#connectAsked = this.asked;
-    } else {
-      // `close` may still be waiting, with the connection of the previous member.
-      this.#connector._stop();
-      const stopped = this.#phase;
+    const before = this.#phase;
+    const hasMember = before === "on" || (before === "idle" && this.#connector._isResting);
+    if (hasMember) void this.#ask(true);
+    // `close` may still be waiting, with the connection of the previous member.
+    else this.#connector._stop();
+    if (before !== "on") {
       this.#phase = "on";
       this.#error = null;
-      // Nobody knows yet who is signed in now, or who has written while the client was stopped.
-      this.asked += 1;
-      if (stopped !== "idle" && !this.fixed) this.#forget("", stopped === "failed");
-      this.known = this.asked;
+      if (before !== "idle" && !this.#identity.fixed) {
+        // Nobody knows yet who is signed in now, or who has written while the client was stopped.
+        this.#identity.forget("unknown");
+        this.#forget(before === "failed");
+      }
       this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
     }
     this.#connector._start();
   }
 
-  async #identify(): Promise<void> {
+  /** Asks getToken who is signed in, and then releases the work that has waited for that. */
+  async #ask(isSignIn: boolean): Promise<void> {
     const answer = this.#connector._identify();
     if (!answer) return;
-    const asked = ++this.asked;
-    this.#isInDoubt = false;
-    const isAnswered = await answer;
-    const { known } = this;
-    if (asked <= known || this.#phase !== "on") return;
-    this.known = asked;
-    this.#isInDoubt = !isAnswered;
-    for (const connection of this.#connector._usable) this.#subscribe(connection, known);
+    const author = this.#identity.ask(isSignIn);
+    const hasFailed = !(await answer);
+    if (!this.#isPending(author) || this.#phase === "failed") return;
+    const joins = [...this.#wanted].filter(([, joiner]) => this.#isPending(joiner));
+    this.#identity.settle(author, { hasFailed });
+    for (const connection of this.#connector._usable) this.#subscribe(connection, joins);
     for (const [channel] of this.#wanted) channel.typing._repeat();
     this.#queue._flush();
     this._changed();
   }
 
-  /** Returns the question for which a new join or request must wait. */
-  #question(): number {
-    if (this.#isInDoubt) void this.#identify();
-    return this.asked;
+  #isPending(author: Author): boolean {
+    return this.#identity.standingOf(author) === "pending";
   }
 
-  /** Notes that a message was written which is published later. Returns its question. @internal */
-  written(author?: number): number {
+  /** Returns the author of new work. An idle client connects for it, and one whose question has failed asks again. */
+  #begin(): Author {
+    const { state, isAsking } = this.#identity;
     if (this.#phase === "idle") this.connect();
-    const asked = this.#question();
-    this.#connector._written((author ?? asked) > this.known);
-    return asked;
+    else if (this.#phase === "on" && state === "unsure" && !isAsking) void this.#ask(false);
+    return this.#identity.author;
   }
 
-  /** Joins the channels that have waited for a later question than after, and need not wait any more. */
-  #subscribe(connection: Connection, after: number): void {
-    for (const [channel, asked] of this.#wanted) {
-      if (asked > after && asked <= this.known) channel._subscribe(connection);
-    }
+  /** Notes that a message was written which is published later. Returns the author of new work. @internal */
+  written(author?: Author): Author {
+    const current = this.#begin();
+    this.#connector._written(this.#isPending(author ?? current));
+    return current;
+  }
+
+  /** Sends those joins that need not wait any more. */
+  #subscribe(connection: Connection, joins: Iterable<[Channel<any>, Author]>): void {
+    for (const [channel, author] of joins) if (!this.#isPending(author)) channel._subscribe(connection);
   }
 
   /**
@@ -178,13 +173,13 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /**
    * Closes the connection, but keeps the member, the channels and unsent messages. The client is then idle, and
-   * the next join, request or `connect` connects it again.
+   * the next join, request or `connect` connects it again, and asks who is signed in.
    */
   disconnect(): void {
     if (this.#phase !== "on") return;
     this.#phase = "idle";
     this.#stopWatching?.();
-    this.#connector._stop();
+    this.#connector._rest();
     this._changed();
   }
 
@@ -225,22 +220,23 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** @internal */
   async _request(request: Request, payload: object): Promise<any> {
-    if (this.#phase === "idle") this.connect();
-    else if (this.#phase !== "on") throw this.#error ?? new ClosedError("client is closed");
-    const asked = this.#question();
-    const via = () => (asked > this.known ? undefined : request._via());
+    if (this.#phase === "failed" || this.#phase === "closed") throw this.#error ?? new ClosedError("client is closed");
+    const sender = this.#begin();
+    const via = () => (this.#isPending(sender) ? undefined : request._via());
     const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
-    const author = IS_PERSONAL.test(request._type) ? 0 : (request._progress?.author ?? asked);
-    if (request._type === "publish" && !request._once) this.#connector._written(author > this.known);
-    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author, _asked: asked }, payload);
+    const author = IS_PERSONAL.test(request._type) ? KNOWN_MEMBER : (request._progress?.author ?? sender);
+    if (request._type === "publish" && !request._once) this.#connector._written(this.#isPending(author));
+    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author, _sender: sender }, payload);
   }
 
   /** @internal */
   _join(channel: Channel<any>): void {
-    const asked = this.#wanted.get(channel) ?? this.#question();
-    this.#wanted.set(channel, asked);
     if (this.#phase !== "on") this.connect();
-    else if (asked <= this.known) for (const connection of this.#connector._usable) channel._subscribe(connection);
+    // A listener for the status may have left it.
+    if (channel.state === "left") return;
+    const author = this.#wanted.get(channel) ?? this.#begin();
+    this.#wanted.set(channel, author);
+    for (const connection of this.#connector._usable) this.#subscribe(connection, [[channel, author]]);
   }
 
   /** @internal */
@@ -266,35 +262,37 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** @internal */
   _welcomed(connection: Connection): void {
-    this.member = connection._welcome.memberId;
-    this.#subscribe(connection, -1);
+    this.#identity.welcomed = connection._welcome.memberId;
+    this.#subscribe(connection, this.#wanted);
     this.#finishMove();
   }
 
   /** @internal */
-  _replaced(asked = this.asked): void {
-    const kept = this.asking ? Math.max(asked, this.known + 1) : Infinity;
-    this.#queue._clear(new ClosedError("the token is of another member"), undefined, kept);
-    this.#reset("", true, kept);
+  _replaced(author?: Author): void {
+    this.#identity.replace(author);
+    const err = new ClosedError("the token is of another member");
+    this.#queue._clear(err, undefined, ({ _author }) => this.#isPending(_author!));
+    this.#reset(true);
   }
 
   /** @internal */
-  _unknownBefore(asked: number): void {
-    // The client asks again after a failure, too, but only `connect` announces a sign-in.
-    this.doubted = Math.min(asked, this.#connectAsked);
-    this.#queue._failWritesBefore(this.doubted, new ClosedError("the token may be of another member"));
+  _named(): void {
+    const err = new ClosedError("the token may be of another member");
+    this.#queue._failWrites(err, ({ _sender }) => this.#identity.standingOf(_sender!) === "doubtful");
+    // Waiting messages can be stored under their member now.
+    this._changed();
   }
 
-  /** Forgets the previous member, but not the joins since a question. */
-  #reset(member: string, tellAll: boolean, kept = Infinity): void {
-    for (const channel of this.#channels.values()) if ((this.#wanted.get(channel) ?? 0) < kept) channel._reset();
-    this.#forget(member, tellAll, kept);
+  /** Forgets the previous member. The joins of the next one stay as they are. */
+  #reset(tellAll: boolean): void {
+    for (const channel of this.#channels.values()) {
+      if (!this.#isPending(this.#wanted.get(channel) ?? KNOWN_MEMBER)) channel._reset();
+    }
+    this.#forget(tellAll);
   }
 
   /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
-  #forget(member: string, tellAll: boolean, kept = Infinity): void {
-    this.member = member;
-    this.kept = kept;
+  #forget(tellAll: boolean): void {
     for (const channel of this.#channels.values()) channel._emit("starling:reset", this.#phase === "on");
     if (tellAll) this._emit("reset");
   }
@@ -346,12 +344,15 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     if (wasClosed && err) return undefined;
     this.#phase = phase;
     this.#error = err;
-    this.#isInDoubt = false;
+    this.#connector._stopAsking();
     this.#stopWatching?.();
     const why = err ?? new ClosedError("client is closed");
     const left = [...this.#wanted].map(([channel]) => channel._leave(why));
     this.#queue._clear(why);
-    if (phase === "closed") this.#reset(this.fixed ? this.member : "", !wasClosed);
+    if (phase === "closed") {
+      this.#identity.forget("nobody");
+      this.#reset(!wasClosed);
+    }
     this._changed();
     if (err) this._failed(err);
     return Promise.all(left);

@@ -1,6 +1,7 @@
 // Getting and renewing tokens.
 
 import { TokenError } from "../base/errors.js";
+import { type Author, Identity, type Verdict } from "./identity.js";
 import { fromBase64, now } from "../base/platform.js";
 import type { Options, TokenRequest } from "../base/types.js";
 
@@ -15,11 +16,8 @@ const INTERVAL_MS = 3_000;
 // one was the sign-in.
 const ADVANCE_MS = 4 * INTERVAL_MS;
 
-/**
- * Gets `asked` as of a call of getToken that has named another member. With isFirst, the earlier
- * calls have named nobody, so the member may also be the same.
- */
-type Replaced = (asked: number, isFirst?: boolean) => void;
+/** Learns how a token compares with the earlier ones, and in which author's time getToken was called. */
+type Heard = (verdict: Verdict, author: Author) => void;
 
 export class Tokens {
   #get: Options["getToken"];
@@ -45,16 +43,18 @@ export class Tokens {
   #calls = 0;
   /** The answer to the latest call that has one. A slow answer may be of the previous member. */
   #newest = { _call: 0, _token: "" };
-  /** The `sub` of the latest token that has one. */
-  _subject: unknown;
-  #client: { readonly asked: number };
-  #replaced: Replaced;
+  #identity: Identity;
+  /** The first call speaks for everything since the start, because a message makes it at once. */
+  #firstAuthor: Author;
+  /** Undefined after `_stop`. */
+  #heard: Heard | undefined;
 
-  constructor({ token, getToken }: Options, replaced: Replaced, client = { asked: 0 }) {
+  constructor({ token, getToken }: Options, identity = new Identity(), heard?: Heard) {
     this._token = getToken ? undefined : token;
     this.#get = getToken;
-    this.#client = client;
-    this.#replaced = replaced;
+    this.#identity = identity;
+    this.#firstAuthor = identity.author;
+    this.#heard = heard;
   }
 
   /** Returns the token to connect with, and renews it if it was refused or is about to expire. */
@@ -85,7 +85,7 @@ export class Tokens {
   /** Asks who is signed in. Resolves to false if getToken has failed, or has returned an error's text. */
   _identify(): Promise<boolean> {
     this.#identified = this.#ask(this.#reason, true);
-    return this.#identified.then((token) => claim(token, "sub") === this._subject, () => false);
+    return this.#identified.then((token) => subjectOf(token) === this.#identity.subject, () => false);
   }
 
   /** Notes that the answer to the latest `_identify` tells who has written a message. */
@@ -113,7 +113,7 @@ export class Tokens {
   /** Calls getToken. Its answer or failure counts only after the earlier one. */
   async #call(earlier = this.#first): Promise<string> {
     const call = ++this.#calls;
-    const { asked } = this.#client;
+    const author = call === 1 ? this.#firstAuthor : this.#identity.author;
     const controller = new AbortController();
     let cancel: (() => void) | undefined;
     let answer: string;
@@ -140,16 +140,12 @@ export class Tokens {
         // Its caller reports it.
       }
     }
-    const hadAnswer = this.#newest._call > 0;
     if (call > this.#newest._call) this.#newest = { _call: call, _token: answer.trim() };
     const { _token: token } = this.#newest;
-    const before = this._subject;
-    this._subject = claim(token, "sub") ?? before;
-    if (before === undefined) {
-      if (call > 1 && (!hadAnswer || this._subject !== undefined)) this.#replaced(asked, true);
-    } else if (`${before}` !== `${this._subject}`) {
-      this._token = token;
-      this.#replaced(asked);
+    if (this.#heard) {
+      const verdict = this.#identity.hear(author, subjectOf(token));
+      if (verdict === "other") this._token = token;
+      this.#heard(verdict, author);
     }
     return token;
   }
@@ -160,6 +156,11 @@ export class Tokens {
     this._token = undefined;
     this.#reason = "refused";
     return true;
+  }
+
+  /** Makes the next connection get a new token, if there can be one. */
+  _drop(): void {
+    if (this.#get) this._token = undefined;
   }
 
   /** Compares our clock with the time of a gateway, if it is known. */
@@ -176,8 +177,9 @@ export class Tokens {
     return left === undefined ? undefined : Math.max(0, left - Math.min(MARGIN_MS, left / 5));
   }
 
-  /** Cancels all waits. */
+  /** Cancels all waits, and ignores the answers that are on their way. */
   _stop(): void {
+    this.#heard = undefined;
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
   }
@@ -202,6 +204,8 @@ export class Tokens {
     return cancel;
   }
 }
+
+const subjectOf = (token: string) => `${claim(token, "sub") ?? ""}`;
 
 /** Returns a claim of a JWT, or undefined for other tokens. */
 function claim(token: string | undefined, name: string): unknown {

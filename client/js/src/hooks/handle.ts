@@ -3,6 +3,8 @@
 import type { Channel } from "../channel/channel.js";
 import { ClosedError } from "../base/errors.js";
 import { hasHolder, hold } from "./hold.js";
+import type { Author } from "../connection/identity.js";
+import { identityOf } from "../connection/released.js";
 import { type ListOptions, MessageList } from "../messages.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
@@ -52,7 +54,8 @@ function entrance<E extends object>(channel: Channel<E> | null, presence: Presen
  * Returns the author of a new handle's messages. After a later `connect`, they wait for the token, and fail if
  * that is of another member.
  */
-const authorOf = <E extends object>(channel: Channel<E> | null): number | undefined => channel?.client.asked;
+const authorOf = <E extends object>(channel: Channel<E> | null): Author | undefined => (
+  channel ? identityOf(channel.client).author : undefined);
 
 /** Holds a channel until a request has ended. */
 async function during<R>(enter: () => () => void, request: () => Promise<R>): Promise<R> {
@@ -92,17 +95,11 @@ export function listHandle<E extends object>(
       release(); // The channel stays joined until its publishes are sent.
     }
   };
-  const withFailed = (key: string, use: (list: MessageList<E>) => void) => now((list) => {
-    const items = list.items.flatMap((item) => [item, ...item.related]);
-    if (items.some((item) => item.key === key && item.status === "failed")) use(list);
-    // A new list learns in the next microtask which of its messages have failed.
-    else queueMicrotask(() => use(list));
-  });
   return {
     ...channelHandle(channel, presence),
     send: (type, payload, options) => now((list) => list.send(type, payload, { ...options, author })),
-    retry: (item) => withFailed(item.key, (list) => list.retry(item)),
-    discard: (item) => withFailed(item.key, (list) => list.discard(item)),
+    retry: (item) => now((list) => list.retry(item)),
+    discard: (item) => now((list) => list.discard(item)),
     edit: (item, payload) => during(enter, () => withList((list) => list.edit(item, payload))),
     delete: (item) => during(enter, () => withList((list) => list.delete(item))),
     watchRelated: (item, type) => (channel ? withList((list) => list.watchRelated(item, type)) : () => {}),

@@ -1,12 +1,13 @@
 // Finds out what has become of a message whose answer was lost.
 
 import type { Channel } from "../channel/channel.js";
+import { KNOWN_MEMBER } from "../connection/identity.js";
 import type { Item } from "./item.js";
 import type { Tried } from "./saved.js";
 import type { Published } from "../base/types.js";
 
 /** Gateways recognize a repeated publish for two minutes. */
-export const RESEND_MS = 100_000;
+const RESEND_MS = 100_000;
 /** How far two clocks may differ. */
 export const SKEW_MS = 60_000;
 // How many of the latest events may hide a message that is taken back, and one that would be sent again.
@@ -18,6 +19,10 @@ export const memberOf = ({ client }: Channel): string => client.member ?? client
 
 export const hasSameContent = (a: Item, b: Item | Published): boolean => (
   JSON.stringify([a.type, a.payload]) === JSON.stringify([b.type, b.payload]));
+
+/** Reports whether a gateway may have accepted an attempt so long ago that it would not recognize a repetition. */
+export const isOld = (tried: Tried | undefined): boolean => (
+  tried !== undefined && !(Math.abs(Date.now() - tried.at) < RESEND_MS));
 
 /** The mids of the member's other messages. */
 type Accepted = ReadonlyMap<string | undefined, unknown>;
@@ -58,7 +63,8 @@ export async function findWithdrawn(
   const isRecent = () => Date.now() - ts < RESEND_MS && memberOf(channel) === member;
   const isCopy = (event: Published) => (
     event.from === member && event.ts >= since && !accepted.has(event.mid) && hasSameContent(item, event));
-  const identify = async () => (await channel.publish(type, payload, { key, about, progress: { author: 0 } })).mid;
+  const options = { key, about, progress: { author: KNOWN_MEMBER } };
+  const identify = async () => (await channel.publish(type, payload, options)).mid;
   let [isFound, isLate] = [false, false];
   const end = channel.on("*", (_, event) => {
     if (!isRecent()) end();

@@ -7,7 +7,7 @@ import { abandon } from "../channel/pieces.js";
 import { randomId } from "../base/platform.js";
 import { Related } from "./related.js";
 import type { Published } from "../base/types.js";
-import { memberOf } from "./unsent.js";
+import { memberOf } from "./doubt.js";
 
 // How many mids of dropped items stay unconfirmed.
 const MAX_DROPPED = 10_000;

@@ -4,10 +4,12 @@ import type { Channel } from "../channel/channel.js";
 import { Emitter } from "../base/emitter.js";
 import { type Item, NONE, type Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
+import { identityOf } from "../connection/released.js";
 import { channelsOf, hideOthers, upgrade } from "./saved.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
-import { ownerOf, queuesOf, Unsent } from "./unsent.js";
+import { onOtherTab } from "./tabs.js";
+import { queuesOf, Unsent } from "./unsent.js";
 
 /** A message of a list with the option `ordered`, and the name of its channel. */
 export type OutboxItem = Item<unknown> & { readonly channel: string };
@@ -35,7 +37,7 @@ export class Outbox extends Emitter<OutboxEvents> {
     const { all, listeners } = queuesOf(client);
     listeners.add((channel, news) => {
       this.#update();
-      if (news.kind === "sent") this._emit("sent", { ...news.item, channel });
+      if (news.kind === "sent" && news.message.ordered) this._emit("sent", { ...news.item, channel });
     });
     client.on("status", () => this.#identify());
     client.on("reset", () => this.#setMember(""));
@@ -45,6 +47,7 @@ export class Outbox extends Emitter<OutboxEvents> {
       for (const queue of all.values()) queue.reread();
       this.#resume();
     });
+    onOtherTab(() => all.forEach((queue) => queue.advanceSoon()));
     this.#identify();
   }
 
@@ -67,7 +70,7 @@ export class Outbox extends Emitter<OutboxEvents> {
       payload: JSON.parse(JSON.stringify(payload ?? null)), ...(about && { about }),
     };
     if (!about) channel.typing.stop();
-    Unsent.of(channel).enqueue(item, { prepare });
+    Unsent.of(channel).add(item, { ordered: true, prepare });
     return item.key;
   }
 
@@ -91,8 +94,8 @@ export class Outbox extends Emitter<OutboxEvents> {
 
   #identify(): void {
     const isClosed = this.#client.status.phase === "closed";
-    // A client that has given up may have forgotten its token.
-    const member = isClosed ? "" : ownerOf(this.#client) || this.#member;
+    // A client of 86969ebb forgets its token when it gives up.
+    const member = isClosed ? "" : identityOf(this.#client).member || this.#member;
     if (isClosed) hideOthers("");
     if (member === this.#member) return;
     this.#member = member;
@@ -112,8 +115,8 @@ export class Outbox extends Emitter<OutboxEvents> {
   }
 
   #update(): void {
-    const all = [...queuesOf(this.#client).all].flatMap(([channel, { ordered }]) => (
-      ordered.map(({ item }) => ({ item, channel }))));
+    const all = [...queuesOf(this.#client).all].flatMap(([channel, { messages }]) => (
+      messages.filter(({ ordered }) => ordered).map(({ item }) => ({ item, channel }))));
     if (all.length === this.#sources.length && all.every(({ item }, i) => item === this.#sources[i])) return;
     this.#sources = all.map(({ item }) => item);
     this.#items = all.map(({ item, channel }) => ({ ...item, channel }));
@@ -126,5 +129,5 @@ export class Outbox extends Emitter<OutboxEvents> {
  * a reload are sent as soon as the client has their author.
  */
 export function outboxOf<E extends object>(client: Starling<E>): Outbox {
-  return shared(client, "outbox", () => new Outbox(client as unknown as Starling));
+  return shared(client, "outbox.2", () => new Outbox(client as unknown as Starling));
 }

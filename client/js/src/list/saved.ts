@@ -31,9 +31,9 @@ const PREFIX = "starling ";
 export const RELOADED = { name: "TimeoutError", code: "timeout", message: "not accepted before the page was reloaded" };
 const REMOVED = { name: "RefusedError", code: "forbidden", message: "the join was refused", request: "join" };
 
-export const nameOf = (member: string, channel: string): string => PREFIX + JSON.stringify([member, channel]);
+const nameOf = (member: string, channel: string): string => PREFIX + JSON.stringify([member, channel]);
 
-function attempt<T>(use: () => T): T | undefined {
+export function attempt<T>(use: () => T): T | undefined {
   try {
     return use();
   } catch {
@@ -55,7 +55,7 @@ function page() {
 }
 
 /** Returns undefined if the storage can't be read. */
-export const read = (name: string): Saved[] | undefined => attempt(() => (
+const read = (name: string): Saved[] | undefined => attempt(() => (
   [...JSON.parse(sessionStorage.getItem(name) ?? "[]") as Saved[]].filter((saved) => saved?.item)));
 
 function store(name: string, all: Saved[]): void {
@@ -66,7 +66,7 @@ function store(name: string, all: Saved[]): void {
 }
 
 /** Replaces the messages of a queue. The ordered ones of other queues stay. */
-export function write(name: string, queue: object, own: Saved[]): void {
+function write(name: string, queue: object, own: Saved[]): void {
   const { owners } = page();
   for (const { item, ordered } of own) if (ordered) owners.set(item.key, queue);
   const others = (read(name) ?? []).filter(({ item, ordered }) => ordered && owners.get(item.key) !== queue);
@@ -78,11 +78,62 @@ export function write(name: string, queue: object, own: Saved[]): void {
 const isFree = ({ item, ordered }: Saved) => ordered && !page().owners.has(item.key);
 
 /** Returns the ordered messages that no queue has. They belong to the queue that writes them next. */
-export function claim(name: string): Saved[] {
+function claim(name: string): Saved[] {
   const { hidden } = page();
   const free = [...hidden.get(name) ?? [], ...read(name) ?? []].filter(isFree);
   hidden.delete(name);
   return free;
+}
+
+/** The stored messages of one queue. Those that are not in the queue lie aside, until it takes them. */
+export class Shelf {
+  /** Whose messages these are, or "". It stays after a sign-out, because that member may return. */
+  member = "";
+  #channel: string;
+  #aside: Saved[] = [];
+
+  constructor(channel: string) {
+    this.#channel = channel;
+  }
+
+  get isEmpty(): boolean {
+    return this.#aside.length === 0;
+  }
+
+  /** Turns to a member. The previous one's ordered messages vanish, and the plain ones stay in the storage. */
+  open(member: string): void {
+    if (member === this.member) return;
+    this.putAside([], { keepsOrdered: false });
+    this.member = member;
+    this.#aside = (this.read() ?? []).filter(({ ordered }) => !ordered).map((saved) => ({ ...saved, ordered: false }));
+  }
+
+  /** Returns what the storage has, also of other queues, or undefined if it can't be read. */
+  read(): Saved[] | undefined {
+    return this.member ? read(nameOf(this.member, this.#channel)) : undefined;
+  }
+
+  /** Adds the ordered messages that no queue has. */
+  claim(): void {
+    this.#aside.push(...claim(nameOf(this.member, this.#channel)));
+  }
+
+  /** Stores what the queue gives up at a reset. */
+  putAside(left: Saved[], { keepsOrdered }: { keepsOrdered: boolean }): void {
+    this.#aside = [...this.#aside, ...left].filter(({ ordered }) => keepsOrdered || !ordered);
+    this.save([]);
+  }
+
+  /** Hands over one kind of messages. They stay in the storage until the next `save`. */
+  take({ ordered }: { ordered: boolean }): Saved[] {
+    const taken = this.#aside.filter((saved) => saved.ordered === ordered);
+    this.#aside = this.#aside.filter((saved) => !taken.includes(saved));
+    return taken;
+  }
+
+  save(queued: Saved[]): void {
+    if (this.member) write(nameOf(this.member, this.#channel), this, [...this.#aside, ...queued]);
+  }
 }
 
 /** Returns the members and channels that have unsent messages. */

@@ -6,9 +6,9 @@ import { FakeGateway } from "./fake.mjs";
 import { socketsTo } from "./simulation.mjs";
 
 const KEYS_MS = 120_000;
-const tokenOf = (sub) => `e30.${Buffer.from(JSON.stringify({ sub })).toString("base64url")}.x`;
+export const tokenOf = (sub) => `e30.${Buffer.from(JSON.stringify({ sub })).toString("base64url")}.x`;
 
-class Gateway extends FakeGateway {
+export class Gateway extends FakeGateway {
   url = "ws://gateway/ws";
   answers = new Set(["leave", "ping", "auth", "read", "close"]);
   /** "online", "offline", "dead" (nothing arrives) or "deaf" (nothing comes back). */
@@ -58,6 +58,7 @@ class Gateway extends FakeGateway {
       Object.assign(this.events.find((event) => event.mid === mid), { deleted: true, payload: null });
       return conn.reply(frame, { mid });
     }
+    if (frame.type === "upload") return conn.reply(frame, { url: "v1/files/a", expiresAt: Date.now() + 900_000 });
     if (frame.type !== "publish") return undefined;
     if (payload === "rude") return refuse("rejected");
     let event = this.events.find((earlier) => earlier.key === key && Date.now() - earlier.ts < KEYS_MS);
@@ -71,6 +72,15 @@ class Gateway extends FakeGateway {
     return conn.reply(frame, { mid: event.mid });
   }
 }
+
+/** Returns a Storage that keeps its items in the object that a function returns. */
+export const storageIn = (items) => ({
+  get length() { return Object.keys(items()).length; },
+  key: (index) => Object.keys(items())[index],
+  getItem: (name) => items()[name] ?? null,
+  setItem: (name, value) => (items()[name] = value),
+  removeItem: (name) => delete items()[name],
+});
 
 /** `load` begins a new page and returns its client, and `add` returns another one. `session` is who is signed in. */
 export function openTab(t, storage = {}) {
@@ -89,13 +99,7 @@ export function openTab(t, storage = {}) {
     // The previous page just ends.
     tab.timers.clear();
     for (const { socket } of tab.gateway.conns.splice(0)) socket.send = () => {};
-    globalThis.sessionStorage = {
-      get length() { return Object.keys(tab.storage).length; },
-      key: (index) => Object.keys(tab.storage)[index],
-      getItem: (name) => tab.storage[name] ?? null,
-      setItem: (name, value) => (tab.storage[name] = value),
-      removeItem: (name) => delete tab.storage[name],
-    };
+    globalThis.sessionStorage = storageIn(() => tab.storage);
     return tab.add();
   };
   t.after(() => delete globalThis.sessionStorage);
