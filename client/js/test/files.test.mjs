@@ -315,6 +315,28 @@ test("an upload that gets nowhere gives up after 100 s", async (t) => {
   assert.ok(Date.now() - start > 90_000 && requests.length < 30, `${requests.length} attempts`);
 });
 
+test("time offline does not count for an upload, also while it waits for its address", async (t) => {
+  const { fake, room, conns, tick } = await simulateJoined(t);
+  const requests = mockXhr(t);
+  const goOffline = async () => {
+    fake.answers.delete("welcome");
+    conns.at(-1).socket.terminate();
+    requests.at(-1)?.onerror();
+    await tick(5 * MINUTE);
+    fake.answers.add("welcome");
+    await tick(MINUTE);
+  };
+  const result = outcome(uploadFile(room, new Blob(["a"])));
+  await goOffline();
+  conns.at(-1).reply(conns.at(-1).last("upload"), { url: "v1/files/a", expiresAt: Date.now() + 20 * MINUTE });
+  await tick();
+  await goOffline();
+  while (requests.length < 2 && !result.is) await tick(100);
+  Object.assign(requests.at(-1), { status: 200, responseText: '{"id":"a"}', getResponseHeader: () => null }).onload();
+  await tick();
+  assert.equal(result.is, "resolved");
+});
+
 test("three files are uploaded at a time, and the others wait without a time limit", async (t) => {
   const { room, tick, answer } = await simulated(t);
   const [requests, controller] = [mockXhr(t), new AbortController()];

@@ -5,6 +5,7 @@ import type { Channel } from "../channel/channel.js";
 import { ClosedError } from "../base/errors.js";
 import { now } from "../base/platform.js";
 import { shared } from "../base/shared.js";
+import { identityOf } from "../connection/released.js";
 import type { Starling } from "../connection/starling.js";
 import type { FileAddress } from "./types.js";
 
@@ -74,6 +75,33 @@ export function sessionOf(client: Pick<Starling, "on">): Session {
   return (holder.session ??= {
     hasEnded: false, onEnd: new Set(), addresses: new Map(), dueAt: -Infinity,
     request: turns(MAX_IN_FLIGHT), upload: turns(MAX_UPLOADS),
+  });
+}
+
+/**
+ * Runs a task for whoever is signed in now. After `connect`, that waits until the member is known, or signal aborts.
+ * It rejects if the member has gone by then.
+ */
+export async function forMember<T>(
+  client: Channel["client"], signal: AbortSignal | undefined, task: (session: Session) => Promise<T>,
+): Promise<T> {
+  const { author } = identityOf(client);
+  const isPending = () => client.asking && identityOf(client).standingOf(author) === "pending";
+  if (!isPending() || signal?.aborted) return task(sessionOf(client));
+  return new Promise((resolve, reject) => {
+    const ends = [
+      client.on("reset", () => isPending() || end(() => reject(signedOut()))),
+      client.on("status", () => isPending() || begin()),
+      () => signal?.removeEventListener("abort", begin),
+    ];
+    const end = (settle: () => void) => {
+      // An event that is being emitted still reaches the listeners that were removed.
+      if (ends.length === 0) return;
+      for (const stop of ends.splice(0)) stop();
+      settle();
+    };
+    const begin = () => end(() => resolve(task(sessionOf(client))));
+    signal?.addEventListener("abort", begin);
   });
 }
 

@@ -3,13 +3,13 @@
 import type { Channel } from "../channel/channel.js";
 import { RefusedError, StarlingError } from "../base/errors.js";
 import { now } from "../base/platform.js";
-import { type Lease, requestAddress, sessionOf, signedOut, sleep } from "./requests.js";
+import { forMember, type Lease, requestAddress, signedOut, sleep } from "./requests.js";
 import { type Answer, transfer } from "../base/transfer.js";
 import type { FileAddress, FileInfo } from "./types.js";
 
 // As long as gateways wait by default.
 const STALL_MS = 60_000;
-// It gives up if attempts have got no further for this long.
+// It gives up if attempts have got no further for this long, although the client was online.
 const RETRY_FOR_MS = 100_000;
 const FIRST_WAIT_MS = 500;
 const MAX_WAIT_MS = 8_000;
@@ -35,9 +35,8 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
   signal?: AbortSignal;
 } = {}): Promise<FileInfo> {
   const { name = (blob as File).name, onProgress, signal } = options;
-  const session = sessionOf(channel.client);
   const own = new AbortController();
-  return new Promise((resolve, reject) => {
+  return forMember(channel.client, signal, (session) => new Promise((resolve, reject) => {
     const stop = () => {
       reject(session.hasEnded ? signedOut() : (signal?.reason ?? new Error("the upload was aborted")));
       finish();
@@ -53,19 +52,50 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
     session.onEnd.add(stop);
     const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
     const report = (fraction: number) => own.signal.aborted || onProgress?.(fraction);
-    void session.upload(() => upload(begin, blob, report, own.signal)).then(resolve, reject).then(finish);
+    const run = () => upload(begin, blob, report, watchOutages(channel.client, own.signal), own.signal);
+    void session.upload(run).then(resolve, reject).then(finish);
+  }));
+}
+
+/** Waits while the client is offline. Resolves to whether it has been since the previous call. */
+type AfterOutage = () => Promise<boolean>;
+
+function watchOutages(client: Channel["client"], signal: AbortSignal): AfterOutage {
+  const isOffline = () => !signal.aborted && /idle|connecting|waiting/.test(client.status.phase);
+  let wasOffline = isOffline();
+  let wake = () => {};
+  const stop = client.on("status", () => {
+    wasOffline ||= isOffline();
+    wake();
   });
+  if (signal.aborted) stop();
+  signal.addEventListener("abort", () => {
+    stop();
+    wake();
+  });
+  return async () => {
+    while (isOffline()) await new Promise<void>((resume) => (wake = resume));
+    const result = wasOffline;
+    wasOffline = false;
+    return result;
+  };
 }
 
 async function upload(
-  begin: () => Promise<Ticket>, blob: Blob, report: (fraction: number) => void, signal: AbortSignal,
+  begin: () => Promise<Ticket>, blob: Blob, report: (fraction: number) => void, afterOutage: AfterOutage,
+  signal: AbortSignal,
 ): Promise<FileInfo> {
   let ticket: Ticket | undefined;
   let [beginnings, failures, furthest, deadline] = [0, 0, -1, 0];
   while (!signal.aborted) {
     // A gateway that refuses a large body closes the connection, which can hide its 403.
     if (!ticket || ticket.leftMs() <= 0) {
-      ticket = await begin();
+      try {
+        ticket = await begin();
+      } catch (error) {
+        if ((error as StarlingError).code === "timeout" && (await afterOutage())) continue;
+        throw error;
+      }
       beginnings += 1;
     }
     let sent = 0;
@@ -85,6 +115,8 @@ async function upload(
       ticket = undefined;
       continue;
     }
+    // A repetition begins at the first byte, so after an outage, it need not beat the earlier attempts.
+    if (outcome.next === "repeat" && (await afterOutage())) [furthest, failures] = [-1, 0];
     if (sent > furthest) [furthest, deadline, failures] = [sent, now() + RETRY_FOR_MS, Math.min(failures, 2)];
     const backoff = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** failures++) * (0.5 + Math.random() / 2);
     const waitMs = outcome.waitMs + backoff;
