@@ -12,7 +12,7 @@ import { Root } from "./Root.js";
 import { useLabels, useLayout, useOptions } from "./state/context.js";
 import { attempt } from "./state/guard.js";
 import { useOffers } from "./state/offers.js";
-import { useSignOut } from "./state/owner.js";
+import { useSignOut } from "./state/current.js";
 import { useRooms, useTotal } from "./state/rooms.js";
 
 interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {

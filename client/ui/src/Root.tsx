@@ -9,7 +9,7 @@ import { useEscapeClaim } from "./parts/escape.js";
 import { Placeholder } from "./parts/Placeholder.js";
 import { usePageScheme } from "./parts/scheme.js";
 import { useLabels, useOptions } from "./state/context.js";
-import { useOwner } from "./state/owner.js";
+import { useOwner } from "./state/current.js";
 import { ChatProvider } from "./state/provider.js";
 
 const InsideContext = createContext(false);

@@ -10,8 +10,8 @@ import { Boundary } from "../parts/Boundary.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Time } from "../parts/Time.js";
 import { useLabels } from "../state/context.js";
+import { useSession } from "../state/current.js";
 import { isolate, useAuthors } from "../state/people.js";
-import { useSession } from "../state/session.js";
 import { Preview } from "../text/Markdown.js";
 
 /** A message of any type, as the gateway lists it. */

@@ -10,7 +10,8 @@ import { NavigateContext, useLabels, useOptions, useStable } from "../state/cont
 import { attempt } from "../state/guard.js";
 import { useRoomsOf } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
-import { type Failure, reasonOf } from "../writing/changes.js";
+import type { Failure } from "../state/work.js";
+import { reasonOf } from "../writing/changes.js";
 import { type Found, FoundList } from "./FoundList.js";
 
 interface OwnProps {

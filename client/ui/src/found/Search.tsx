@@ -9,7 +9,7 @@ import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
 import { NavigateContext, useLabels, useLayout, useOptions, useStable } from "../state/context.js";
 import { attempt } from "../state/guard.js";
-import { useSignOut } from "../state/owner.js";
+import { useSignOut } from "../state/current.js";
 import { useRoomsOf } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
 import { hasMouse, isComposing } from "../writing/keys.js";

@@ -8,7 +8,7 @@ import { PlaceLink } from "../parts/PlaceLink.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
 import { MentionedContext, useLabels, useLayout } from "../state/context.js";
-import { useSession } from "../state/session.js";
+import { useSession } from "../state/current.js";
 import type { List } from "../writing/sending.js";
 import { enterList, moveFocus } from "./keyboard.js";
 import { useWithNotices } from "./lists.js";

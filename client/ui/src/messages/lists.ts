@@ -6,8 +6,9 @@ import { NOTICES, textOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
 import { useOffline } from "../state/connection.js";
 import { useOptions } from "../state/context.js";
+import { useSession } from "../state/current.js";
 import { useLearning } from "../state/people.js";
-import { type Events, keyOf, useSession } from "../state/session.js";
+import { type Events, keyOf } from "../state/session.js";
 import { enlist } from "../state/store.js";
 import type { List } from "../writing/sending.js";
 

@@ -4,7 +4,7 @@ import { UnreadBadge } from "../rooms/UnreadBadge.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useLoaded } from "../state/loaded.js";
-import { useSignOut } from "../state/owner.js";
+import { useSignOut } from "../state/current.js";
 import { ChatProvider } from "../state/provider.js";
 import { Frame, Loading } from "./Frame.js";
 

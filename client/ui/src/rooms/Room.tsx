@@ -13,7 +13,7 @@ import {
   MembersContext, MentionedContext, NavigateContext, useLabels, useOptions, useShallow, useStable,
 } from "../state/context.js";
 import { attempt } from "../state/guard.js";
-import { useSignOut } from "../state/owner.js";
+import { useSignOut } from "../state/current.js";
 import { AuthorsContext, isolate, useAuthorsOf } from "../state/people.js";
 import { threadsOf, useRoom } from "../state/rooms.js";
 import type { Events } from "../state/session.js";

@@ -8,7 +8,8 @@ import { useOffline } from "../state/connection.js";
 import { useLabels, useOptions } from "../state/context.js";
 import { usePeople } from "../state/people.js";
 import { useRoom } from "../state/rooms.js";
-import { type Failure, reasonOf } from "../writing/changes.js";
+import type { Failure } from "../state/work.js";
+import { reasonOf } from "../writing/changes.js";
 import { Members, People } from "./Members.js";
 
 const MAX_LISTED = 100;

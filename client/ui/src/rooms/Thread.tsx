@@ -9,11 +9,12 @@ import { IconButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
 import { useLabels, useOptions } from "../state/context.js";
+import { useSession } from "../state/current.js";
 import { attempt } from "../state/guard.js";
+import { Participants } from "../state/participants.js";
 import { AuthorsContext, useAuthorsOf } from "../state/people.js";
-import { type Events, keyOf, useSession } from "../state/session.js";
+import { type Events, keyOf } from "../state/session.js";
 import { enlist } from "../state/store.js";
-import { Participants } from "../writing/notifying.js";
 import type { List } from "../writing/sending.js";
 
 /** After this many pages of mentions, or this time, a thread opens without knowing its first unread one. */

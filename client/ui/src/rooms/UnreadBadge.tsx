@@ -1,6 +1,6 @@
 import { type ComponentProps, forwardRef } from "react";
 import { Boundary } from "../parts/Boundary.js";
-import { useOwner } from "../state/owner.js";
+import { useOwner } from "../state/current.js";
 import { Badge, Counter, type Look } from "./Badge.js";
 
 export interface UnreadBadgeProps extends Look {

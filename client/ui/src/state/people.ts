@@ -6,8 +6,8 @@ import { createContext, useContext, useEffect, useMemo } from "react";
 import { fieldsOf } from "../check.js";
 import type { ChatMessage, Person } from "../options.js";
 import { useOptions } from "./context.js";
+import { useMe, useSession } from "./current.js";
 import { hasNamesake, type Names, namesOf, tagOf } from "./namesakes.js";
-import { useMe, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
 const MAX_NAMES = 3;

@@ -2,8 +2,8 @@ import { createContext, type ReactNode, useContext, useEffect, useRef, useState 
 import { fieldsOf } from "../check.js";
 import type { ChatOptions } from "../options.js";
 import { OptionsContext, useOptions, useShallow, useStable } from "./context.js";
+import { useSession } from "./current.js";
 import { attempt, guardOption, type Options, type Report } from "./guard.js";
-import { useSession } from "./session.js";
 
 /** A source is reported once in this time, so an `onError` that sets a state causes no loop. */
 const QUIET_MS = 1_000;

@@ -7,7 +7,7 @@ import { fieldsOf } from "../check.js";
 import type { RoomInfo } from "../options.js";
 import { useOptions, useShallow } from "./context.js";
 import type { Options } from "./guard.js";
-import { useSignOut } from "./owner.js";
+import { useSignOut } from "./current.js";
 import { stringIn } from "./people.js";
 import { type Events, keyOf } from "./session.js";
 import { useWatched } from "./watched.js";

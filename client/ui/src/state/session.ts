@@ -2,16 +2,11 @@
 // tab, and vanishes at a sign-out.
 
 import type { Starling } from "@starling/client";
-import { useStarling } from "@starling/client/react";
 import { type Outbox, type OutboxItem, outboxOf } from "@starling/client/sharing";
-import { useEffect } from "react";
 import type { ChatMessage, Place, SentMessage } from "../options.js";
-import type { Change } from "../writing/changes.js";
-import type { Draft } from "../writing/drafts.js";
-import { afterLoading, type Participants } from "../writing/notifying.js";
-import { forgetListed, renewing, type Unlisted } from "../writing/renewing.js";
-import { createStore, enlist, useStore } from "./store.js";
-import { earlierWork, keepWork, saveWork } from "./work.js";
+import type { Participants } from "./participants.js";
+import { createStore, enlist } from "./store.js";
+import { type Change, type Draft, earlierWork, keepWork, saveWork, type Unlisted } from "./work.js";
 
 /** The payloads by type. Nothing is known about them. */
 export type Events = Record<string, unknown>;
@@ -58,10 +53,10 @@ export class Session {
   /** The people of the threads on the page. */
   readonly threads = list<{ key: string; participants: Participants }>();
 
+  isStarted = false;
   /** The `onSent` of the last provider that had one and is gone. */
   #lastOnSent: OnSent | undefined;
   #asideOf: { member: string; changes: readonly Change[]; unlisted: readonly Unlisted[] } | undefined;
-  #isStarted = false;
 
   constructor(client: Starling<Events>) {
     this.client = client;
@@ -70,11 +65,9 @@ export class Session {
 
   /** Follows the client from now on, also without components, so that no sign-out is missed. */
   start(): void {
-    if (this.#isStarted) return;
-    this.#isStarted = true;
+    this.isStarted = true;
     this.outbox.on("change", () => this.#follow());
     this.outbox.on("sent", (item) => this.#sent(item));
-    this.outbox.beforeSend((item) => renewing(this, item));
     this.client.on("reset", () => this.#forget());
     this.client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
     for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
@@ -100,7 +93,6 @@ export class Session {
     const onSent = this.senders.get(key) ?? this.providers.get().find((one) => one.onSent)?.onSent ?? this.#lastOnSent;
     this.senders.delete(key);
     if (type !== "message") return;
-    forgetListed(this);
     onSent?.({ channel, mid, ...(about && { thread: about }), payload: payload as SentMessage["payload"] });
   }
 
@@ -111,18 +103,6 @@ export class Session {
       if (member) this.#restore(member);
     }
     this.unsent.set(items);
-    // Nothing shows a reaction that has failed, so nobody else would remove it.
-    const refused = items.find(({ type, status }) => type === "reaction" && status === "failed");
-    if (refused && this.providers.get().length > 0) this.outbox.discard(refused);
-    else this.#resumeReply(items);
-  }
-
-  /** A reload fails the replies that were waiting for their `notify`. Each retry leads here again, for the next. */
-  #resumeReply(items: readonly OutboxItem[]): void {
-    const isMarked = (key: string) => this.drafts.get().some(({ sent, uploads }) => sent === key && !uploads.length);
-    const reply = items.find(({ key, error }) => error?.code === "unprepared" && isMarked(key));
-    if (!reply?.about) return;
-    this.outbox.retry(reply, { prepare: afterLoading(this, { channel: reply.channel, thread: reply.about }) });
   }
 
   #restore(member: string): void {
@@ -164,15 +144,3 @@ export class Session {
     for (const upload of uploads) upload.cancel?.();
   }
 }
-
-const sessions = new WeakMap<object, Session>();
-
-export function useSession(): Session {
-  const client = useStarling<Events>();
-  const session = sessions.get(client) ?? new Session(client);
-  sessions.set(client, session);
-  useEffect(() => session.start(), [session]);
-  return session;
-}
-
-export const useMe = () => useStore(useSession().me);

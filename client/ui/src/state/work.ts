@@ -1,16 +1,80 @@
-// Keeps unfinished work in sessionStorage, but only that of the people whose chats are on the page.
+// A member's unfinished work. It is kept in sessionStorage, but only that of the people whose chats are on the page.
 
-import type { Change } from "../writing/changes.js";
-import type { Draft } from "../writing/drafts.js";
-import type { Unlisted } from "../writing/renewing.js";
-import type { Session } from "./session.js";
+import type { Attachment, Content, Mention } from "../check.js";
+import type { Place } from "../options.js";
+import type { Store } from "./store.js";
 
 const NAME = "starling-ui";
+
+export interface Upload {
+  key: number;
+  name: string;
+  /** From 0 to 1, if the app reports it. */
+  progress?: number;
+  /** What to put into the message, once the app has stored the file. */
+  done?: Attachment;
+  error?: string;
+  retry?: () => void;
+  /** Exists while the upload is running or being checked, and so not after a reload. */
+  cancel?: () => void;
+}
+
+/** Identifies a draft. That of a composer has only a place. */
+export interface Slot {
+  place: Place;
+  /** The mid of the message that is being edited, or its key if it has failed. */
+  edited?: string;
+  /** The key of the queued message that is waiting for the uploads. Without any, it waits for its `notify`. */
+  sent?: string;
+}
+
+export interface Draft extends Slot {
+  text: string;
+  /** The people whom the text may mention. */
+  people: readonly Mention[];
+  uploads: readonly Upload[];
+  /** Whether an editor was only opened, which is not worth storing. */
+  isUntouched?: boolean;
+}
+
+export interface Failure {
+  code: string;
+  message: string;
+}
+
+export interface Change {
+  channel: string;
+  mid: string;
+  about?: string;
+  /** The payload of an edit. A deletion has none. */
+  content?: Content;
+  error?: Failure;
+}
+
+/** A file at the gateway whose message is not sent yet. */
+export interface Unlisted {
+  id: string;
+  /** That of its `Upload`. */
+  key: number;
+  /** When it was uploaded, on the clock that keeps going while a device sleeps. */
+  at: number;
+  /** Uploads it again. A reload loses the bytes. */
+  again?: () => void;
+}
 
 interface Work {
   drafts?: readonly Draft[];
   changes?: readonly Change[];
   unlisted?: readonly Unlisted[];
+}
+
+/** What this file needs of a session. */
+interface Session {
+  me: Store<string>;
+  providers: Pick<Store<readonly unknown[]>, "get">;
+  drafts: Store<readonly Draft[]>;
+  changes: Store<readonly Change[]>;
+  unlisted: Store<readonly Unlisted[]>;
 }
 
 /** The sessions whose work is stored. */

@@ -1,6 +1,6 @@
 import { useMemo } from "react";
 import { fieldsOf, type Mention } from "../check.js";
-import { useMe } from "../state/session.js";
+import { useMe } from "../state/current.js";
 import { parse, wordsOf } from "./blocks.js";
 import { hasShortcodes, useEmojis } from "./emojis.js";
 import { finderOf } from "./mentions.js";

@@ -3,11 +3,12 @@ import { type Content, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js
 import type { ChatMessage } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { useOptions } from "../state/context.js";
+import { useSession } from "../state/current.js";
 import type { Options } from "../state/guard.js";
-import { useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
+import type { Draft, Slot } from "../state/work.js";
 import { chosenAfter, withMentionable } from "../text/mentions.js";
-import { contentOf, type Draft, draftIn, otherFields, removeDraft, type Slot, updateDraft } from "./drafts.js";
+import { contentOf, draftIn, otherFields, removeDraft, updateDraft } from "./drafts.js";
 import { Field } from "./Field.js";
 import { doneIn } from "./uploading.js";
 import { Uploads } from "./Uploads.js";

@@ -3,7 +3,7 @@
 import type { ChatMessage } from "../options.js";
 import { TextButton } from "../parts/Icon.js";
 import { useOptions } from "../state/context.js";
-import { useSession } from "../state/session.js";
+import { useSession } from "../state/current.js";
 import { useSelected } from "../state/store.js";
 import { whyNotSent } from "./changes.js";
 import { canRetry, discard, draftOf, retry, sendWithout, type Writer } from "./sending.js";

@@ -5,7 +5,7 @@ import { CheckedImage, isImage, StoredImage } from "../files/Picture.js";
 import { contains } from "../parts/dom.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { useOptions, useStable } from "../state/context.js";
-import type { Upload } from "./drafts.js";
+import type { Upload } from "../state/work.js";
 
 interface Props {
   channel: string;

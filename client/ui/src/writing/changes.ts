@@ -1,24 +1,10 @@
 // The edits and deletions that no gateway has confirmed. A list shows them at once, so their author
 // must learn of a failure, also in another room or after a reload.
 
-import type { Content } from "../check.js";
 import type { AllLabels } from "../labels.js";
 import type { ChatMessage } from "../options.js";
 import type { Session } from "../state/session.js";
-
-export interface Failure {
-  code: string;
-  message: string;
-}
-
-export interface Change {
-  channel: string;
-  mid: string;
-  about?: string;
-  /** The payload of an edit. A deletion has none. */
-  content?: Content;
-  error?: Failure;
-}
+import type { Change, Failure } from "../state/work.js";
 
 /** Keeps a message's latest change until its request succeeds. */
 export function track({ changes }: Session, change: Change, request: Promise<unknown>): void {

@@ -1,40 +1,9 @@
 // What a person has typed and attached, but not finished. It stays while they are elsewhere.
 
 import { type Attachment, type Content, fieldsOf, MAX_MENTIONS, type Mention } from "../check.js";
-import type { Place } from "../options.js";
 import type { Session } from "../state/session.js";
+import type { Draft, Slot, Upload } from "../state/work.js";
 import { mentionedIn } from "../text/mentions.js";
-
-export interface Upload {
-  key: number;
-  name: string;
-  /** From 0 to 1, if the app reports it. */
-  progress?: number;
-  /** What to put into the message, once the app has stored the file. */
-  done?: Attachment;
-  error?: string;
-  retry?: () => void;
-  /** Exists while the upload is running or being checked, and so not after a reload. */
-  cancel?: () => void;
-}
-
-/** Identifies a draft. That of a composer has only a place. */
-export interface Slot {
-  place: Place;
-  /** The mid of the message that is being edited, or its key if it has failed. */
-  edited?: string;
-  /** The key of the queued message that is waiting for the uploads. Without any, it waits for its `notify`. */
-  sent?: string;
-}
-
-export interface Draft extends Slot {
-  text: string;
-  /** The people whom the text may mention. */
-  people: readonly Mention[];
-  uploads: readonly Upload[];
-  /** Whether an editor was only opened, which is not worth storing. */
-  isUntouched?: boolean;
-}
 
 export const EMPTY: Omit<Draft, keyof Slot> = { text: "", people: [], uploads: [] };
 /** A block of code whose closing fence ends its last line, as in Slack. Markdown would not close it. */

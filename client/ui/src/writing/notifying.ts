@@ -1,53 +1,10 @@
 // A reply's `notify` names the author of its thread, and those who have replied.
 
-import type { Channel } from "@starling/client";
 import { type Content, MAX_MENTIONS } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
 import { whenJoined } from "../state/offers.js";
-import type { Events, Session } from "../state/session.js";
-
-/** How many of a thread's latest events are searched for its people. */
-const MAX_SEARCHED = 1_000;
-/** A reply waits no longer for them, so that people can talk while the database is away. */
-const PATIENCE_MS = 3_000;
-
-type Written = Partial<Pick<ChatMessage, "type" | "from" | "deleted">>;
-
-/** The people of a thread. */
-export class Participants {
-  author: string | undefined;
-  /** Whether the list of the open thread has the first message and the latest replies. */
-  isCurrent = false;
-  /** Whether the earlier replies are known, too. */
-  hasEarlier = false;
-  /** The latest comes last. */
-  #repliers = new Set<string>();
-
-  /** The author comes first, and then those who have replied last. */
-  get ids(): string[] {
-    return [...this.author === undefined ? [] : [this.author], ...[...this.#repliers].reverse()];
-  }
-
-  add(events: readonly Written[]): void {
-    for (const { type, from, deleted } of events) {
-      if (from === undefined || deleted || type === "reaction") continue;
-      this.#repliers.delete(from);
-      this.#repliers.add(from);
-    }
-  }
-
-  /** Asks the gateway. If that fails, those who are known must do. */
-  async load(channel: Channel<Events>, thread: string): Promise<void> {
-    const first = channel.history({ around: thread, limit: 1, related: 0, deleted: true }).then(({ messages }) => {
-      this.author ??= messages.find(({ mid }) => mid === thread)?.from;
-    });
-    const replies = channel.history({ about: thread, limit: MAX_SEARCHED }).then(({ messages }) => {
-      this.add(messages);
-      this.hasEarlier = true;
-    });
-    await Promise.race([Promise.allSettled([first, replies]), new Promise((end) => setTimeout(end, PATIENCE_MS))]);
-  }
-}
+import { Participants } from "../state/participants.js";
+import type { Session } from "../state/session.js";
 
 /** Returns a payload that also names these people, as far as a message has room for them. */
 export function naming(content: Content, ids: readonly string[], me: string): Content {

@@ -4,23 +4,13 @@ import { fileAddress } from "@starling/client/files";
 import type { OutboxItem } from "@starling/client/sharing";
 import { type Attachment, type Content, fieldsOf, filesOf } from "../check.js";
 import type { Session } from "../state/session.js";
+import type { Unlisted } from "../state/work.js";
 import { removeDraft, updateDraft, updateUpload } from "./drafts.js";
 import { whenUploaded, withFiles } from "./sending.js";
 
 /** Far below a day, because a device's clock can be changed. */
 const FRESH_MS = 60 * 60_000;
 const RETRY_MS = 5_000;
-
-/** A file at the gateway whose message is not sent yet. */
-export interface Unlisted {
-  id: string;
-  /** That of its `Upload`. */
-  key: number;
-  /** When it was uploaded, on the clock that keeps going while a device sleeps. */
-  at: number;
-  /** Uploads it again. A reload loses the bytes. */
-  again?: () => void;
-}
 
 const isFresh = ({ at, again }: Unlisted) => again && Math.abs(Date.now() - at) < FRESH_MS;
 

@@ -5,7 +5,8 @@ import { type Content, fieldsOf, filesOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
 import type { Options } from "../state/guard.js";
 import type { Events, Session } from "../state/session.js";
-import { contentOf, type Draft, otherFields, removeDraft, updateDraft } from "./drafts.js";
+import type { Draft } from "../state/work.js";
+import { contentOf, otherFields, removeDraft, updateDraft } from "./drafts.js";
 import { afterLoading, notifying, notifyingNow } from "./notifying.js";
 import { abandon, doneIn, hasFailed } from "./uploading.js";
 

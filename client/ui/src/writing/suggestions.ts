@@ -4,9 +4,10 @@ import { useChannel, useMemberships, usePresence } from "@starling/client/react"
 import { useContext, useEffect, useState } from "react";
 import type { Person, Place } from "../options.js";
 import { MembersContext, useOptions } from "../state/context.js";
+import { useMe, useSession } from "../state/current.js";
 import { useOffers } from "../state/offers.js";
 import { usePeople } from "../state/people.js";
-import { keyOf, useMe, useSession } from "../state/session.js";
+import { keyOf } from "../state/session.js";
 
 const MAX_SUGGESTIONS = 6;
 const MAX_MEMBERS = 500;

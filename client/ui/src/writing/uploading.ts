@@ -6,7 +6,8 @@ import { refusalOf, store } from "../files/storing.js";
 import type { Place } from "../options.js";
 import type { Options } from "../state/guard.js";
 import type { Session } from "../state/session.js";
-import { draftIn, updateDraft, updateUpload, type Upload } from "./drafts.js";
+import type { Upload } from "../state/work.js";
+import { draftIn, updateDraft, updateUpload } from "./drafts.js";
 
 export const hasFailed = ({ done, cancel }: Upload) => !done && !cancel;
 export const doneIn = (uploads: readonly Upload[]) => uploads.flatMap(({ done }) => done ?? []);

@@ -1,0 +1,48 @@
+// The session of the client that a component is under. No state of one person may remain for the next.
+
+import { useStarling } from "@starling/client/react";
+import { useEffect, useState } from "react";
+import { tendMessages } from "../writing/tending.js";
+import { type Events, Session } from "./session.js";
+import { useSelected, useStore } from "./store.js";
+
+const sessions = new WeakMap<object, Session>();
+
+export function useSession(): Session {
+  const client = useStarling<Events>();
+  const session = sessions.get(client) ?? new Session(client);
+  sessions.set(client, session);
+  useEffect(() => {
+    if (session.isStarted) return;
+    tendMessages(session);
+    session.start();
+  }, [session]);
+  return session;
+}
+
+export const useMe = () => useStore(useSession().me);
+
+/** Returns a key that changes once another member or client is known. It waits because mounting connects a client. */
+export function useOwner(): number {
+  const [session, me] = [useSession(), useMe()];
+  const [owner, setOwner] = useState({ session, me, key: 0 });
+  if (owner.session === session && (!me || owner.me === me)) return owner.key;
+  const key = owner.session === session && !owner.me ? owner.key : owner.key + 1;
+  setOwner({ session, me, key });
+  return key;
+}
+
+/** Calls a function at each sign-out, to remove what would be shown until the next person comes. */
+export function useSignOut(forget: () => void): void {
+  const client = useStarling();
+  useEffect(() => client.on("reset", forget));
+}
+
+/** Reports whether a message has failed in a room, or without one, in any. */
+export function useHasFailed(room: string | undefined): boolean {
+  return useSelected(useSession().unsent, (items) =>
+    items.some(
+      ({ type, status, channel }) => type === "message" && status === "failed" && channel === (room ?? channel),
+    ),
+  );
+}
