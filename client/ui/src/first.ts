@@ -11,6 +11,7 @@ export const english = {
   chatFailed: "The chat can't be loaded right now.",
   loading: "Loading…",
   retry: "Try again",
+  notSent: "Not sent",
 };
 
 export const ICONS = {

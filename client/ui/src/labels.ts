@@ -110,7 +110,6 @@ export const english = {
   keep: "Keep it as it is",
 
   sending: "Not sent yet",
-  notSent: "Not sent",
   notChanged: "Not changed",
   notDeleted: "Not deleted",
   because: (outcome: string, reason: string) => `${outcome}: ${reason.replace(/\.$/, "")}.`,

@@ -44,6 +44,9 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
   const language = useLanguage(useSyncExternalStore(onLangChange, () => langOf(host.element)));
   const [counts, setCounts] = useState<Counts>();
   const [hadUnsent] = useState(hasUnsent);
+  const [hasFailed, setFailed] = useState(false);
+  // Only the chat's file knows the messages, which can also fail after a popup is closed.
+  const failures = host.kind === "popup" && (hadUnsent || chatFile) ? { channel, onChange: setFailed } : undefined;
   // The app's own client can get another member.
   useEffect(() => client?.on("reset", () => (host.place = undefined)), [client]);
 
@@ -67,8 +70,8 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
           <Counter channel={counted} show={(now) => <Tell {...now} {...{ whileHidden, onCount }} />} />
         </StarlingProvider>
       )}
-      <Body {...props} options={options} badge={<Badge {...counts} />} />
-      {hadUnsent && <Island {...props} options={options} shows="nothing" />}
+      <Body {...props} options={options} badge={<Badge {...counts} />} hasFailed={hasFailed} />
+      {(hadUnsent || failures) && <Island {...props} {...{ options, failures }} shows="nothing" />}
     </OptionsProvider>
   );
 }
@@ -89,7 +92,7 @@ function Tell({
   return null;
 }
 
-function Body({ badge, ...props }: Props & { badge: ReactNode }) {
+function Body({ badge, hasFailed, ...props }: Props & { badge: ReactNode; hasFailed: boolean }) {
   const { host, client, page, channel, options } = props;
   if (host.kind === "badge") return badge;
   if (host.kind !== "popup") return client === null ? <SignedOut /> : <Island {...props} shows={host.kind} />;
@@ -102,14 +105,14 @@ function Body({ badge, ...props }: Props & { badge: ReactNode }) {
   }
 
   return (
-    <Frame isOpen={Boolean(host.own.open)} onToggle={toggle} badge={badge}>
+    <Frame isOpen={Boolean(host.own.open)} onToggle={toggle} badge={badge} hasFailed={hasFailed}>
       {(autoFocus) => <Island {...props} options={{ autoFocus, ...options }} shows={channel ? "room" : "chat"} />}
     </Frame>
   );
 }
 
 /** Loads the chat's file, and lets it render. That has its own copy of Preact, so no context reaches it. */
-function Island({ host, page, client, options, shows }: Props & Pick<ChatFile.Scene, "shows">) {
+function Island({ host, page, client, options, shows, failures }: Props & Pick<ChatFile.Scene, "shows" | "failures">) {
   const { value: file, retry } = useLoaded("script", loadChat);
   const ref = useRef<HTMLDivElement>(null);
   const mounted = useRef<ChatFile.Mounted>(undefined);
@@ -123,7 +126,7 @@ function Island({ host, page, client, options, shows }: Props & Pick<ChatFile.Sc
     host.emit("starling-navigate", { place });
   }
 
-  useLayout(() => mounted.current?.render({ shows, place: host.place, onNavigate, options }));
+  useLayout(() => mounted.current?.render({ shows, place: host.place, onNavigate, options, failures }));
   return (
     <>
       <div ref={ref} className="contents" />

@@ -6,10 +6,11 @@
 import type { Starling } from "@starling/client";
 import { StarlingProvider } from "@starling/client/react";
 import { outboxOf } from "@starling/client/sharing";
-import { useSyncExternalStore } from "react";
+import { useEffect, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
 import { Chat } from "../Chat.js";
 import { Room } from "../rooms/Room.js";
+import { useHasFailed } from "../state/current.js";
 import { ChatProvider } from "../state/provider.js";
 import type { Place } from "../types.js";
 import styles from "./chat.css";
@@ -26,6 +27,8 @@ export interface Scene {
   place: Place | null | undefined;
   onNavigate: (place: Place | null) => void;
   options: ElementOptions;
+  /** Learns whether a message has failed in this room, or without one, in any. */
+  failures?: { channel: string | undefined; onChange: (hasFailed: boolean) => void };
 }
 
 export interface Mounted {
@@ -54,12 +57,13 @@ export function mount(container: HTMLElement, client: Starling): Mounted {
 /** Reports whether messages are waiting for the connection. */
 export const isSending = (client: Starling) => outboxOf(client).items.some(({ status }) => status === "sending");
 
-function Content({ shows, place, onNavigate, options, slots }: Scene & { slots: Slots }) {
+function Content({ shows, place, onNavigate, options, failures, slots }: Scene & { slots: Slots }) {
   const { filter, search, autoFocus, renderers, components, ...common } = options;
   const filled = useSyncExternalStore(slots.subscribe, slots.filled).split(" ");
   const slot = (name: string) => (filled.includes(name) ? <slot name={name} /> : undefined);
   return (
     <ChatProvider {...common} renderers={componentsOf(renderers)} components={componentsOf(components)}>
+      {failures && <Failures {...failures} />}
       {shows === "room" && place && <Room {...place} {...{ onNavigate, autoFocus }} />}
       {shows === "chat" && (
         <Chat
@@ -73,4 +77,13 @@ function Content({ shows, place, onNavigate, options, slots }: Scene & { slots: 
       )}
     </ChatProvider>
   );
+}
+
+function Failures({ channel, onChange }: NonNullable<Scene["failures"]>) {
+  const hasFailed = useHasFailed(channel);
+  useEffect(() => {
+    onChange(hasFailed);
+    return () => onChange(false);
+  }, [hasFailed, onChange]);
+  return null;
 }

@@ -16,12 +16,14 @@ interface Props extends StyleProps {
   isOpen: boolean;
   onToggle: (isOpen: boolean) => void;
   badge: ReactNode;
+  /** Whether a message was not sent. */
+  hasFailed: boolean;
   forwarded?: ForwardedRef<HTMLDivElement>;
   /** Returns the content. It should take the focus only if the user has opened it. */
   children: (takesFocus: boolean) => ReactNode;
 }
 
-export function Frame({ isOpen, onToggle, badge, forwarded, className, style, children }: Props) {
+export function Frame({ isOpen, onToggle, badge, hasFailed, forwarded, className, style, children }: Props) {
   const [{ labels, theme }, badgeId] = [useOptions(), useId()];
   const [ref, launcher] = [useRef<HTMLDivElement>(null), useRef<HTMLButtonElement>(null)];
   const isByUser = useRef(false);
@@ -60,6 +62,12 @@ export function Frame({ isOpen, onToggle, badge, forwarded, className, style, ch
         <Icon name={isOpen ? "fold" : "reply"} />
       </button>
       <span id={badgeId} className="st-corner">
+        {hasFailed && !isOpen && (
+          <span className="st-not-sent" role="alert">
+            <Icon name="warning" />
+            {labels.notSent}
+          </span>
+        )}
         {badge}
       </span>
       {isOpen && (

@@ -4,7 +4,7 @@ import { UnreadBadge } from "../rooms/UnreadBadge.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useLoaded } from "../state/loaded.js";
-import { useSignOut } from "../state/current.js";
+import { useHasFailed, useSignOut } from "../state/current.js";
 import { ChatProvider } from "../state/provider.js";
 import { Frame, Loading } from "./Frame.js";
 
@@ -32,6 +32,7 @@ export const Popup = forwardRef<HTMLDivElement, PopupProps>(function Popup(props
 function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: ForwardedRef<HTMLDivElement> }) {
   const { report } = useOptions();
   const [chosen, setChosen] = useState(false);
+  const hasFailed = useHasFailed(channel);
   useSignOut(() => setChosen(false));
 
   function toggle(isOpen: boolean) {
@@ -40,7 +41,13 @@ function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: Fo
   }
 
   return (
-    <Frame isOpen={open ?? chosen} onToggle={toggle} badge={<UnreadBadge channel={channel} />} {...look}>
+    <Frame
+      isOpen={open ?? chosen}
+      onToggle={toggle}
+      hasFailed={hasFailed}
+      badge={<UnreadBadge channel={channel} />}
+      {...look}
+    >
       {(autoFocus) => <Content channel={channel} autoFocus={autoFocus} />}
     </Frame>
   );

@@ -1,6 +1,7 @@
 // What the outbox's messages need from the components, whether or not any of them is on the page.
 
 import type { Session } from "../state/session.js";
+import { askBeforeLeaving } from "./leaving.js";
 import { afterLoading } from "./notifying.js";
 import { forgetListed, renewing } from "./renewing.js";
 
@@ -14,6 +15,7 @@ export function tendMessages(session: Session): void {
     if (refused && providers.get().length > 0) outbox.discard(refused);
     else resumeReply(session);
   });
+  askBeforeLeaving(session);
 }
 
 /** A reload fails the replies that were waiting for their `notify`. Each retry leads here again, for the next. */

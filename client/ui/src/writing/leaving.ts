@@ -1,0 +1,31 @@
+// A page takes its uploads with it, and a tab its waiting messages. So the browser asks before the user leaves.
+
+import type { Session } from "../state/session.js";
+
+/** A message is usually sent by then, and otherwise the next page of the tab goes on with it. */
+const PATIENCE_MS = 2_000;
+
+/** Returns from when on leaving would cost something, or Infinity. */
+function atRiskFrom({ drafts, unsent }: Session): number {
+  if (drafts.get().some(({ uploads }) => uploads.some(({ cancel }) => cancel))) return 0;
+  const waiting = unsent.get().filter(({ type, status }) => type === "message" && status === "sending");
+  return Math.min(...waiting.map(({ ts }) => ts + PATIENCE_MS));
+}
+
+export function askBeforeLeaving(session: Session): void {
+  function ask(event: BeforeUnloadEvent) {
+    // The elements hide the work of a member whose session has ended, who must be able to go and sign in.
+    const isHidden = session.providers.get().length === 0 && session.client.status.phase === "idle";
+    if (isHidden || Date.now() < atRiskFrom(session)) return;
+    event.preventDefault();
+    event.returnValue = true; // for Chrome before 119
+  }
+
+  // Firefox does not cache a page that has this listener for the Back button.
+  function update() {
+    if (atRiskFrom(session) < Infinity) globalThis.addEventListener?.("beforeunload", ask);
+    else globalThis.removeEventListener?.("beforeunload", ask);
+  }
+
+  for (const store of [session.drafts, session.unsent]) store.subscribe(update);
+}
