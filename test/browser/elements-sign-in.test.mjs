@@ -50,7 +50,7 @@ for (const [name, library, attributes] of NAVIGATIONS) {
     await page.context().clearCookies();
     await page.getByText('Step 3').click();
     await signedOut(page);
-    await forgets(page);
+    assert.equal(await field(page).count(), 0);
     await connections(page, 0);
     assert.equal(await page.evaluate('globalThis.isSamePage'), true);
   });
@@ -146,7 +146,7 @@ test('a redirect to the sign-in page of another origin signs the member out', as
   const headers = { location: app.site.origin.replace('127.0.0.1', 'localhost') };
   await page.route('**/token', (route) => route.fulfill({ status: 302, headers }));
   await page.evaluate('history.pushState(null, "", "/next")');
-  await Promise.all([signedOut(page), forgets(page)]);
+  await Promise.all([signedOut(page), connections(page, 0)]);
   page.problems = page.problems.filter((text) => !/same-origin|Unsafe attempt/.test(text));
 });
 

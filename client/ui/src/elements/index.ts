@@ -20,5 +20,5 @@ export function configure(configuration: Configuration): void {
 /** Asks for a token again. Call it after a sign-in without a navigation. */
 export const signIn = (): void => page.signIn();
 
-/** Disconnects the elements of all tabs, and deletes their drafts. End the user's session first. */
+/** Disconnects the elements of all tabs, and erases their drafts and unsent messages. End the user's session first. */
 export const signOut = (): Promise<void> => page.signOut();

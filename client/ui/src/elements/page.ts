@@ -1,6 +1,7 @@
 // What all elements of a page share: their configuration, who is signed in, and one connection.
 
 import type { Starling } from "@starling/client";
+import type { Author } from "@starling/client/sharing";
 import type { Place } from "../types.js";
 import { Account } from "./account.js";
 import { onNavigation } from "./navigation.js";
@@ -14,6 +15,8 @@ const GATHER_MS = 20;
 const TOKEN_MS = 10_000;
 const RETRY_MS = 3_000;
 const MAX_RETRY_MS = 30_000;
+/** The longest time between two questions while a member is absent. */
+const MAX_ABSENT_MS = 5 * 60_000;
 const NEW_FUNCTION_MS = 1_000;
 
 function missing(): never {
@@ -41,12 +44,15 @@ const byPresence = (a: Host, b: Host) => Number(b.element.isConnected) - Number(
 export class Page {
   configuration: Configuration = {};
   /** Each element waits for a question of its own, so that it never shows the previous page's member. */
-  #hosts = new Map<Host, number>();
+  #hosts = new Map<Host, Author>();
   /** It stays when its element goes. */
   #source: TokenSource | undefined;
   #account = new Account({
     source: () => this.#source ?? missing,
-    changed: () => this.#render(),
+    changed: () => {
+      this.#render();
+      this.#awaitReturn();
+    },
     switched: () => this.#tabs?.postMessage("check"),
     failed: (error) => this.#report(error, "connection"),
   });
@@ -74,7 +80,7 @@ export class Page {
   }
 
   add(host: Host): void {
-    this.#hosts.set(host, this.#account.asked + 1);
+    this.#hosts.set(host, this.#account.identity.ask());
     this.#watch();
     this.check();
   }
@@ -109,19 +115,21 @@ export class Page {
   clientOf(host: Host): Starling | null | undefined {
     const given = host.own.client ?? this.#first("client");
     if (given) return given as Starling;
-    const { client, identity, settled } = this.#account;
-    if (settled < (this.#hosts.get(host) ?? Infinity)) return undefined;
-    return identity && client;
+    const [{ client, identity }, author] = [this.#account, this.#hosts.get(host)];
+    if (author === undefined || identity.standingOf(author) === "pending") return undefined;
+    return identity.state === "nobody" ? null : client;
   }
 
   /** Whether somebody was signed in when the page last asked. */
   get hasMember(): boolean {
-    return Boolean(this.#account.identity);
+    const { client, identity } = this.#account;
+    return client !== undefined && identity.state !== "nobody";
   }
 
   /** Whether all attempts to learn who is signed in have failed. */
   get hasFailed(): boolean {
-    return this.#account.identity === undefined && this.#account.settled > 0;
+    const { client, identity } = this.#account;
+    return client === undefined && identity.state === "unsure";
   }
 
   /** Asks who is signed in, within a time. */
@@ -179,6 +187,13 @@ export class Page {
       else if (this.#failures > 0) this.#report(error, "configure"); // At first, the page's script may be late.
       this.check(Math.min(++this.#failures * RETRY_MS, MAX_RETRY_MS));
     }
+  }
+
+  /** The route may only be under maintenance, or the member may sign in elsewhere. So it asks, less and less often. */
+  #awaitReturn(): void {
+    const { absentSince } = this.#account;
+    if (absentSince === undefined) return;
+    this.check(Math.min(Math.max(RETRY_MS, (Date.now() - absentSince) / 2), MAX_ABSENT_MS));
   }
 
   #render(): void {

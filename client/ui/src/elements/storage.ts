@@ -1,6 +1,7 @@
 // The drafts and unsent messages in sessionStorage, for pages that have not loaded the chat's code.
 
-const MEMBER = "starling-member";
+/** Whose work it is, and since when nobody has been signed in. */
+const [MEMBER, ABSENT] = ["starling-member", "starling-absent"];
 /** The names that state/work.ts and the client's list/saved.ts use. */
 const [DRAFTS, UNSENT] = ["starling-ui", "starling ["];
 
@@ -16,14 +17,32 @@ const unsent = (storage: Storage) => Object.keys(storage).filter((name) => name.
 
 export const hasUnsent = () => Boolean(attempt(unsent)?.length);
 
-/** Notes who is signed in, or "". If that has changed, it deletes the previous member's work, and returns true. */
+/** Whether the tab's latest answer has named a member. */
+export const isPresent = () => Boolean(attempt((storage) => storage.getItem(MEMBER) && !storage.getItem(ABSENT)));
+
+export function eraseWork(): void {
+  attempt((storage) => {
+    for (const name of [MEMBER, ABSENT, DRAFTS, ...unsent(storage)]) storage.removeItem(name);
+  });
+}
+
+/** Notes who is signed in, and erases the work of anybody else. Reports whether the tab's last answer was another. */
 export function noteMember(member: string): boolean | undefined {
   return attempt((storage) => {
-    const before = storage.getItem(MEMBER) ?? "";
-    if (!member || (before && before !== member)) {
-      for (const name of [MEMBER, DRAFTS, ...unsent(storage)]) storage.removeItem(name);
-    }
-    if (member) storage.setItem(MEMBER, member);
-    return before !== member;
+    const [before, wasAbsent] = [storage.getItem(MEMBER), storage.getItem(ABSENT) !== null];
+    if (before && before !== member) eraseWork();
+    storage.removeItem(ABSENT);
+    storage.setItem(MEMBER, member);
+    return wasAbsent || before !== member;
+  });
+}
+
+/** Returns since when the tab's member has been absent, if it has one. If that is new, it notes the given time. */
+export function noteAbsence(now?: number): number | undefined {
+  return attempt((storage) => {
+    if (!storage.getItem(MEMBER)) return undefined;
+    const since = Number(storage.getItem(ABSENT)) || now;
+    if (since) storage.setItem(ABSENT, `${since}`);
+    return since;
   });
 }

@@ -7,13 +7,13 @@ import type { GetToken } from "./types.js";
 /** The app's function, or the address of its route. */
 export type TokenSource = GetToken | string;
 
-export interface Identity {
+export interface SignedToken {
   token: string;
   member: string;
 }
 
 /** Resolves to null if nobody is signed in. Rejects if the app does not say. */
-export async function identify(source: TokenSource, request: TokenRequest): Promise<Identity | null> {
+export async function identify(source: TokenSource, request: TokenRequest): Promise<SignedToken | null> {
   const { signal } = request;
   const late = new Promise<never>((_, reject) => {
     signal.addEventListener("abort", () => reject(new Error("no token has arrived in time")));
@@ -23,8 +23,8 @@ export async function identify(source: TokenSource, request: TokenRequest): Prom
     typeof source === "string" ? fetchToken(source, signal) : call(source, request),
   ]);
   if (answer === null) return null;
-  const identity = identityOf(answer);
-  if (identity) return identity;
+  const token = tokenIn(answer);
+  if (token) return token;
   throw new TypeError(`${typeof source === "string" ? "token-url" : "getToken"} must return a JWT with "sub"`);
 }
 
@@ -43,18 +43,18 @@ async function fetchToken(address: string, signal: AbortSignal): Promise<string 
   if (response.status === 401 || response.status === 403 || response.type === "opaqueredirect") return null;
   if (!response.ok) throw new Error(`token-url has answered ${response.status}`);
   const body = await response.text();
-  const isSignInPage = response.redirected && !identityOf(body);
+  const isSignInPage = response.redirected && !tokenIn(body);
   return isSignInPage ? null : body;
 }
 
 /** Reads a token as text, as a JSON string, or as the field `token` of a JSON object. */
-function identityOf(answer: string): Identity | undefined {
+function tokenIn(answer: string): SignedToken | undefined {
   try {
     const json: unknown = /^\s*["{]/.test(answer) ? JSON.parse(answer) : answer;
     const token = ((fieldsOf(json).token ?? json) as string).trim();
     const [, claims = ""] = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token) ?? [];
     const { sub } = fieldsOf(JSON.parse(atob(claims.replaceAll("-", "+").replaceAll("_", "/"))));
-    return typeof sub === "string" || typeof sub === "number" ? { token, member: `${sub}` } : undefined;
+    return (typeof sub === "string" && sub) || typeof sub === "number" ? { token, member: `${sub}` } : undefined;
   } catch {
     return undefined;
   }

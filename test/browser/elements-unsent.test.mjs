@@ -1,0 +1,139 @@
+// What a person has written is sent once, or they are told: when their session ends, they leave, or copy the tab.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { until } from './lib/browser.mjs';
+import { connections, hasValue, useApp } from './lib/elements-site.mjs';
+import { audit, button, field, gone, joined, message, say } from './lib/ui-steps.mjs';
+
+const app = useApp();
+const HOUR = 3_600_000;
+const element = (kind, channel) => `<starling-${kind} token-url="/token" channel="${channel}"></starling-${kind}>`;
+const stored = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const navigate = (page) => page.evaluate('history.pushState(null, "", location.href)');
+const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
+const wouldAsk = (page) => page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
+
+/** Opens a room whose line is down until `up` is called. `sent` returns what the member has published. */
+async function offline() {
+  const { member, channel } = await app.member();
+  let isDown = true;
+  const route = (socket) => (isDown ? socket.close() : socket.connectToServer());
+  const prepare = (page) => page.context().routeWebSocket(/ws/, route);
+  const page = await app.open(member, element('room', channel), { prepare });
+  const sent = async () => (await app.site.backend.history(channel)).messages
+    .filter(({ from }) => from === member).map(({ payload }) => payload.text);
+  return { page, member, sent, up: () => (isDown = false) };
+}
+
+async function write(page) {
+  await say(page, 'Secret message');
+  await field(page).fill('Secret draft');
+  await until(() => stored(page), (all) => /Secret draft/.test(all) && /Secret message/.test(all), 'the storage');
+}
+
+for (const [answer, response] of [['a 401', { status: 401 }], ['a redirect', { status: 302, headers: { location: '/pages/0' } }]]) {
+  test(`after ${answer}, drafts and waiting messages are hidden, and return with their member`, async () => {
+    const { page, sent, up } = await offline();
+    await write(page);
+    await page.route('**/token', (route) => route.fulfill(response));
+    await navigate(page);
+    await signedOut(page);
+    assert.deepEqual([await page.getByText('Secret').count(), await wouldAsk(page)], [0, false]);
+    if (response.status === 401) await page.reload().then(() => signedOut(page));
+    up();
+    assert.deepEqual(await sent(), []);
+    // Nothing tells the page that the route works again.
+    await page.unroute('**/token');
+    await hasValue(field(page), 'Secret draft');
+    assert.deepEqual(await until(sent, ({ length }) => length > 0, 'the message'), ['Secret message']);
+  });
+}
+
+for (const [name, end] of Object.entries({
+  'an hour': (page) => page.clock.fastForward(HOUR),
+  'an hour on other pages': async (page, member) => {
+    await page.clock.setSystemTime(Date.now() + HOUR);
+    await app.site.signIn(page, member);
+    await page.reload();
+    await hasValue(field(page), '');
+  },
+  'another member': async (page) => app.site.signIn(page, (await app.member()).member),
+  'signOut()': (page) => app.call(page, 'signOut'),
+})) {
+  test(`hidden work is erased after ${name}`, async () => {
+    const { page, member } = await offline();
+    await page.clock.install();
+    await write(page);
+    await page.context().clearCookies();
+    await navigate(page);
+    await signedOut(page);
+    assert.match(await stored(page), /Secret/);
+    await end(page, member);
+    await until(() => stored(page), (all) => !all.includes('Secret'), 'the storage');
+    await connections(page, 0);
+  });
+}
+
+test('the browser asks before a tab with a waiting message is closed, but not for a draft or after a sign-out', async () => {
+  const { page } = await offline();
+  await field(page).click();
+  await field(page).fill('A draft');
+  assert.equal(await wouldAsk(page), false);
+  await say(page, 'See you at six');
+  await until(() => wouldAsk(page), Boolean, 'the question');
+  const [dialog] = await Promise.all([page.waitForEvent('dialog'), page.close({ runBeforeUnload: true })]);
+  assert.equal(dialog.type(), 'beforeunload');
+  await dialog.dismiss();
+  await app.call(page, 'signOut');
+  assert.equal(await wouldAsk(page), false);
+});
+
+test('the browser asks before a link ends an upload, and the closed popup then says that something was not sent', async () => {
+  const { member, channel } = await app.member();
+  const next = app.add(element('popup', channel));
+  const prepare = (page) => page.route('**/v1/files/**', () => {});
+  const page = await app.open(member, `<a href="${next}">Next</a>${element('popup', channel)}`, { prepare });
+  await button(page, 'Open the chat').click();
+  await joined(page);
+  await page.locator('input[type=file]').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('Hi') });
+  await say(page, 'Here is the receipt');
+  const asked = [];
+  page.on('dialog', (dialog) => asked.push(dialog.type()) && dialog.accept());
+  await page.getByRole('link', { name: 'Next' }).click();
+  const notice = page.getByRole('alert').filter({ hasText: /^Not sent$/ });
+  await notice.waitFor();
+  assert.deepEqual([asked, await wouldAsk(page)], [['beforeunload'], false]);
+  await audit(page, 'popup-not-sent');
+  await button(page, 'Open the chat').click();
+  await button(message(page, 'Here is the receipt'), 'Discard').click();
+  await button(page, 'Close the chat').click();
+  await button(page, 'Open the chat').waitFor();
+  await gone(notice);
+});
+
+test('a duplicated tab does not send a message again, although gateways have forgotten its key', async () => {
+  const { page, sent, up } = await offline();
+  await say(page, 'Only once');
+  const copy = await until(() => stored(page), (all) => all.includes('Only once'), 'the storage');
+  up();
+  await until(sent, ({ length }) => length > 0, 'the message');
+  await until(() => stored(page), (all) => !all.includes('Only once'), 'the storage');
+
+  const other = await page.context().newPage();
+  await other.addInitScript((json) => {
+    Object.assign(sessionStorage, JSON.parse(json));
+    const { send } = WebSocket.prototype;
+    globalThis.written = [];
+    WebSocket.prototype.send = function record(text) {
+      globalThis.written.push(text);
+      return send.call(this, text);
+    };
+  }, copy);
+  await other.goto(page.url());
+  await say(other, 'Later');
+  assert.deepEqual(await until(sent, ({ length }) => length > 1, 'the messages'), ['Only once', 'Later']);
+  const published = (await other.evaluate('written')).filter((text) => text.includes('"publish"'));
+  assert.deepEqual(published.map((text) => JSON.parse(text).payload.payload.text), ['Later']);
+  assert.doesNotMatch(await other.evaluate(() => JSON.stringify(localStorage)), /Only once/);
+});
