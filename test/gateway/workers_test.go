@@ -2,11 +2,14 @@ package gateway_test
 
 import (
 	"fmt"
+	"net/http"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 )
 
 // publishAll publishes a message many times, and does not wait for the database.
@@ -113,4 +116,27 @@ func TestARoomWhoseFilesCannotBeDeletedWaitsAlone(t *testing.T) {
 	r.awaitNumber(0, "SELECT count(*) FROM starling.files WHERE id = 'ann'")
 	r.gws[0].metric(`starling_worker_waiting_rooms{worker="files"} 1`)
 	require.Equal(t, 250, r.number("SELECT count(*) FROM starling.files"), "nothing is dropped")
+}
+
+func TestARoomWhoseNoticesCannotBeReadWaitsAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until a lease has timed out")
+	}
+	t.Parallel()
+	e := newEndpoint(t)
+	e.respond = func() int { return http.StatusOK }
+	r := startRooms(t, 1, e.notify)
+	r.add("chat:slow", "ann")
+	r.add("chat:other", "zoe")
+	r.db.SQL(`CREATE FUNCTION hang() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(60); RETURN NEW; END';
+		CREATE TRIGGER hang BEFORE UPDATE OF due ON starling.notices FOR EACH ROW WHEN (OLD.channel = 'chat:slow')
+			EXECUTE FUNCTION hang()`)
+	r.post("chat:slow", "ben", "Hello")
+	r.gws[0].metric(`starling_worker_waiting_rooms{worker="notices"} 1`)
+
+	r.post("chat:other", "ben", "Hello")
+	var got []webhooks.Event
+	eventually(t, func() bool { got = e.take(); return len(got) > 0 }, "the other room's notice")
+	require.Equal(t, "zoe", got[0].Member)
+	require.Contains(t, r.db.SQL("SELECT member FROM starling.notices"), "ann", "nothing is dropped")
 }
