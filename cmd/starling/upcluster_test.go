@@ -33,7 +33,7 @@ func startUp(t *testing.T, manifest string, flags ...string) *cluster {
 	return startUpWith(t, "env", manifest, flags...)
 }
 
-// startUpWith runs `starling up` through another command, in a folder whose name is invalid in URLs.
+// startUpWith runs `starling up` through another command, in a folder that is invalid in URLs.
 func startUpWith(t *testing.T, wrapper, manifest string, flags ...string) *cluster {
 	t.Helper()
 	c := &cluster{t: t, temp: t.TempDir()}
