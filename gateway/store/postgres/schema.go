@@ -141,6 +141,8 @@ func indexes() []index {
 		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
 		{"messages_edited", "messages", "(channel, at, boot, (number * 1)) WHERE payload IS NOT NULL AND rev > 0"},
 		{"copies_original", "copies", "(original)"},
+		{"copies_at", "copies", "(at)"},
+		{"erasures_at", "erasures", "(at)"},
 		{"mentions_direct", "mentions", "(channel, member, at) WHERE is_direct AND about <> ''"},
 	}
 }
