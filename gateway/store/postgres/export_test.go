@@ -12,3 +12,8 @@ func (db *DB) Waiting() int {
 
 // IsBuilding reports whether indexes are being checked or built.
 func (db *DB) IsBuilding() bool { return db.building.Load() }
+
+// SweptTables returns how many tables have hints, and SweepOf a sweep that begins with one of them.
+func SweptTables() int { return len(sweptTables()) }
+
+func SweepOf(table int) *HintSweep { return &HintSweep{table: table} }
