@@ -25,9 +25,23 @@ fi`
 // make, and the output from the results on.
 func runCI(t *testing.T, fails string, args ...string) (targets []string, results string, err error) {
 	t.Helper()
+	cmd := fakeCI(t, args...)
+	cmd.Env = append(cmd.Env, "FAILS="+fails)
+	out, err := cmd.CombinedOutput()
+	_, results, found := strings.Cut(string(out), "==> CI: results\n")
+	require.True(t, found, "%s", out)
+	text, missing := os.ReadFile(cmd.Dir + "/targets")
+	require.NoError(t, missing)
+	return strings.Fields(string(text)), results, err
+}
+
+// fakeCI returns the command for a copy of .ci/run. It runs as root, unless $USER_ID is set, and
+// does not find the program in $LACKS.
+func fakeCI(t *testing.T, args ...string) *exec.Cmd {
+	t.Helper()
 	home := t.TempDir()
 	scripts := map[string]string{
-		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0",
+		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo ${USER_ID:-0}",
 		"bin/go": "", "bin/apt-get": "", "bin/chromium": "",
 		"test/pusher/run.sh": "", "test/frameworks/run.sh": "",
 	}
@@ -36,19 +50,16 @@ func runCI(t *testing.T, fails string, args ...string) (targets []string, result
 		require.NoError(t, err)
 		scripts[path] = string(text)
 	}
+	scripts["hack/lib.sh"] += `has() { [ "$1" != "${LACKS:-}" ] && command -v "$1" >/dev/null; }`
 	for path, text := range scripts {
 		path = filepath.Join(home, path)
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
 		require.NoError(t, os.WriteFile(path, []byte("#!/usr/bin/env bash\n"+text+"\n"), 0o700))
 	}
 	cmd := exec.CommandContext(t.Context(), "bash", append([]string{home + "/.ci/run"}, args...)...)
-	cmd.Env = []string{"PATH=" + home + "/bin:" + os.Getenv("PATH"), "HOME=" + home, "FAILS=" + fails}
-	out, err := cmd.CombinedOutput()
-	_, results, found := strings.Cut(string(out), "==> CI: results\n")
-	require.True(t, found, "%s", out)
-	text, missing := os.ReadFile(home + "/targets")
-	require.NoError(t, missing)
-	return strings.Fields(string(text)), results, err
+	cmd.Env = []string{"PATH=" + home + "/bin:" + os.Getenv("PATH"), "HOME=" + home}
+	cmd.Dir = home
+	return cmd
 }
 
 func TestChaosSimulationsAndRacesAreNeverRepeated(t *testing.T) {
@@ -89,6 +100,24 @@ func TestTheJobsOnGitHubAreTheWholeRun(t *testing.T) {
 	whole, results, err := runCI(t, "")
 	require.NoError(t, err, results)
 	require.ElementsMatch(t, append(jobs, "build-starling"), whole)
+}
+
+func TestAGroupRunsWithoutTheProgramsOfOthers(t *testing.T) {
+	withoutRoot := func(args ...string) (string, error) {
+		cmd := fakeCI(t, args...)
+		cmd.Env = append(cmd.Env, "USER_ID=1000", "LACKS=pgbouncer")
+		out, err := cmd.CombinedOutput()
+		return string(out), err
+	}
+	out, err := withoutRoot("lint", "clients")
+	require.NoError(t, err, out)
+	require.Regexp(t, `warning: missing packages:.* pgbouncer`, out)
+
+	for _, all := range [][]string{nil, {"night"}} {
+		out, err = withoutRoot(all...)
+		require.Error(t, err)
+		require.Regexp(t, `error: missing packages:.* pgbouncer`, out, "it would fail an hour later")
+	}
 }
 
 func TestAnUnknownGroupIsRefusedWithTheKnownOnes(t *testing.T) {
