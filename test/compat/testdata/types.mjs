@@ -122,8 +122,18 @@ function argumentsOf(symbol) {
 const isComponent = (name, symbol) => /(^| )[A-Z]\w*$/.test(name)
   && both.checker.getSignaturesOfType(both.checker.getTypeOfSymbol(symbol), SignatureKind.Call).length > 0;
 
+const variantsOf = (type) => (type.isUnionType() ? type.getTypes() : [type]);
+
+/** Returns the names in a union of events, as source text. Each variant has its names in `type`. */
+function eventsOf(symbol) {
+  const { checker } = both;
+  const union = checker.getDeclaredTypeOfSymbol(symbol);
+  const member = union.isUnionType() && checker.getPropertyOfType(union, "type");
+  return member ? variantsOf(checker.getTypeOfSymbol(member)).map((name) => checker.typeToString(name)) : [];
+}
+
 /** Adds the pairs for an exported name. */
-function pairUp(name, symbol, before, now) {
+function pairUp(name, [symbol, current], before, now) {
   const add = (wrap, more) => pairs.push({ name, before: wrap(before), now: wrap(now), ...more });
   if (symbol.flags & SymbolFlags.Class) {
     for (const args of argumentsOf(symbol)) add((type) => type + args);
@@ -138,7 +148,14 @@ function pairUp(name, symbol, before, now) {
   }
   if (symbol.flags & SymbolFlags.Type) {
     const canGrow = CAN_GROW.test(name);
-    for (const args of argumentsOf(symbol)) add((type) => type + args, { canGrow, isBothWays: !canGrow });
+    const events = canGrow ? eventsOf(symbol) : [];
+    for (const args of argumentsOf(symbol)) {
+      if (events.length === 0) add((type) => type + args, { canGrow, isBothWays: !canGrow });
+      else add((type) => `${type}${args}["type"]`, { name: `${name}.type`, canGrow });
+      for (const event of events.filter((one) => eventsOf(current).includes(one))) {
+        add((type) => `Omit<${type}${args} & { type: ${event} }, "type">`, { name: `${name}[${event}]` });
+      }
+    }
   }
 }
 
@@ -169,7 +186,7 @@ for (const [entry, file] of entriesBefore) {
       if (symbol.flags & SymbolFlags.Function && defaultsOf(symbol).some((text, i) => text && text !== defaults[i])) {
         found.add(`${title}: now defaults to <${defaults.join(", ")}>`);
       }
-      pairUp(title, symbol, `${imported(join(work, "adapted", file))}.${name}`, type);
+      pairUp(title, [symbol, now.get(name)], `${imported(join(work, "adapted", file))}.${name}`, type);
     }
   }
 }
@@ -184,7 +201,6 @@ const fits = (source, target) => checker.isTypeAssignableTo(source, target);
 const shown = (type) => checker.typeToString(type, undefined, NO_TRUNCATION);
 const membersOf = (type) => new Map(checker.getPropertiesOfType(type).map((member) => [member.name, member]));
 const callsOf = (type) => checker.getSignaturesOfType(type, SignatureKind.Call);
-const variantsOf = (type) => (type.isUnionType() ? type.getTypes() : [type]);
 const isObject = ({ flags }) => Boolean(flags & (TypeFlags.Object | TypeFlags.Intersection));
 const isOptional = ({ flags }) => Boolean(flags & SymbolFlags.Optional);
 const isAny = ({ flags }) => Boolean(flags & TypeFlags.Any);
@@ -216,7 +232,7 @@ function mismatches(pair, before, now) {
     return [`${name}${key ? `.${key}` : ""}: changed to ${shown(b)}: ${why(source, target)}`];
   };
   if (canGrow && before.isUnionType()) {
-    const isGone = (variant) => !variantsOf(now).some((other) => fits(other, variant) || fits(variant, other));
+    const isGone = (variant) => !variantsOf(now).some((other) => fits(other, variant));
     return variantsOf(before).filter(isGone).map((variant) => `${name}: no longer has ${shown(variant)}`);
   }
   if (isValue && callsOf(before).length > 0) {
