@@ -97,6 +97,7 @@ func TestTypeBreaks(t *testing.T) {
 		{`function shorter(a: 1«, b?: 2|»): void`, "shorter(2): removed"},
 		{`function each(a: 1«|, options?: { b: 2 }»): void`, "each: no longer fits .map()"},
 		{`function generic<E = «any|unknown»>(): E`, "generic: now defaults to <unknown>"},
+		{`interface Strict<E extends «object|Record<string, unknown>»> { e: E }`, "Strict: does not compile"},
 		{`function Room(props: { a: 1; «b?: 2|» }): string`, "Room(1).b: removed"},
 		{`type LostErrorCode = "a" | "b"« | "c"|»`, `LostErrorCode: no longer has "c"`},
 		{`type LostEvent = { type: "a" | "b"« | "c"|»; x: 1 } | { type: "d" }`, `LostEvent.type: no longer has "c"`},

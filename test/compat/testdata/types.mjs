@@ -17,8 +17,8 @@ const load = (name) => import(pathToFileURL(resolve(`typescript/unstable/${name}
 const { API, ModifierFlags, SignatureKind, SymbolFlags, TypeFlags } = await load("sync");
 const { SyntaxKind } = await load("ast");
 
-/** Takes the place of type parameters, such as the events of a channel. */
-const SAMPLE = "{ message: { text: string }; like: number }";
+/** Takes the place of type parameters, such as a channel's events. An interface fits fewer of them than a literal. */
+const SAMPLE = "export interface Sample { message: { text: string }; like: number }";
 const CAN_GROW = /(ErrorCode|Events?|EventMap)$/;
 const NO_TRUNCATION = 1;
 const IS_READONLY = 1 << 3;
@@ -113,8 +113,9 @@ const defaultsOf = (symbol) => parametersOf(symbol).map(({ defaultType }) => def
 function argumentsOf(symbol) {
   const parameters = parametersOf(symbol);
   if (parameters.length === 0) return [""];
+  const sample = `${imported(join(work, "sample.d.ts"))}.Sample`;
   const samples = parameters.map(({ constraint }) => (
-    { object: SAMPLE, string: '"message"' }[constraint?.getText() ?? "object"] ?? "any"));
+    { object: sample, string: '"message"' }[constraint?.getText() ?? "object"] ?? "any"));
   return [`<${samples.join(", ")}>`, ...(parameters.every(({ defaultType }) => defaultType) ? [""] : [])];
 }
 
@@ -163,6 +164,7 @@ const found = new Set();
 /** The types to compare, as source text. */
 const pairs = [];
 
+write(join(work, "sample.d.ts"), SAMPLE);
 symlinkSync(join(today, "node_modules"), join(work, "node_modules"));
 const files = copy("released", (file) => readFileSync(join(released, file), "utf8"));
 const both = compile("both", files.map((file) => `${imported(join(work, "released", file))};`).join("\n"));
