@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -26,10 +25,9 @@ func TestPages(t *testing.T) {
 		r.client(t)
 		c := newCluster(t, postgrestest.Start(t), append(slices.Clone(withFiles), `--set=auth.allowedOrigins=["*"]`)...)
 		c.start(t, "new", build(t, root, "starling"))
-		out := run(t, "", "env", "CHROMIUM="+chromium,
-			"node", "testdata/pages.mjs", r.source(t), absolute(t, root), c.gateways[0].Address(), secret)
 		var offered struct{ Before, Now []string }
-		require.NoError(t, json.Unmarshal([]byte(out), &offered), out)
+		runJSON(t, &offered, "", "env", "CHROMIUM="+chromium,
+			"node", "testdata/pages.mjs", r.source(t), absolute(t, root), c.gateways[0].Address(), secret)
 		r.check(t, "elements", missing(set(offered.Before), set(offered.Now)))
 		require.Subset(t, offered.Before, []string{
 			"starling-chat attribute token-url", "starling-badge property whileHidden", "part launcher",

@@ -2,6 +2,7 @@ package compat
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -114,15 +115,37 @@ func run(t *testing.T, folder, program string, args ...string) string {
 	return out
 }
 
+// runJSON decodes the standard output of a program, without its warnings.
+func runJSON(t *testing.T, into any, folder, program string, args ...string) {
+	t.Helper()
+	var errs strings.Builder
+	cmd := newCommand(t, folder, program, args...)
+	cmd.Stderr = &errs
+	out, err := cmd.Output()
+	require.NoError(t, err, "%s %s\n%s%s", program, strings.Join(args, " "), out, &errs)
+	require.NoError(t, json.Unmarshal(out, into), "%s", out)
+}
+
+func TestWarningsAreNotPartOfAResult(t *testing.T) {
+	var found []int
+	runJSON(t, &found, "", "sh", "-c", "echo context canceled >&2; echo '[1]'")
+	require.Equal(t, []int{1}, found)
+}
+
 func try(t *testing.T, folder, program string, args ...string) (string, error) {
 	t.Helper()
+	out, err := newCommand(t, folder, program, args...).CombinedOutput()
+	return string(out), err
+}
+
+func newCommand(t *testing.T, folder, program string, args ...string) *exec.Cmd {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
-	defer cancel()
+	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = folder
 	cmd.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath -buildvcs=false", "CGO_ENABLED=0")
-	out, err := cmd.CombinedOutput()
-	return string(out), err
+	return cmd
 }
 
 // mayChange matches the changes of the types that only Starling implements.

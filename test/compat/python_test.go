@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"encoding/json"
 	"os"
 	"testing"
 
@@ -53,8 +52,7 @@ func pythonAPI(t *testing.T, python, folder string) (api map[string]string) {
 	t.Helper()
 	script, err := os.ReadFile("testdata/api.py")
 	require.NoError(t, err)
-	out := run(t, folder+"/client/python/src", python, "-B", "-c", string(script))
-	require.NoError(t, json.Unmarshal([]byte(out), &api))
+	runJSON(t, &api, folder+"/client/python/src", python, "-B", "-c", string(script))
 	return api
 }
 

@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,8 +41,7 @@ func (r release) components(t *testing.T) string {
 
 func typeBreaks(t *testing.T, before, now string) (found []string) {
 	t.Helper()
-	out := run(t, "", "node", "testdata/types.mjs", before, now, t.TempDir())
-	require.NoError(t, json.Unmarshal([]byte(out), &found), out)
+	runJSON(t, &found, "", "node", "testdata/types.mjs", before, now, t.TempDir())
 	return found
 }
 
