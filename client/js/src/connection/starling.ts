@@ -279,8 +279,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   _named(): void {
     const err = new ClosedError("the token may be of another member");
     this.#queue._failWrites(err, ({ _sender }) => this.#identity.standingOf(_sender!) === "doubtful");
-    // Waiting messages can be stored under their member now.
-    this._changed();
+    // Waiting messages can be stored under their member now. The status itself has not changed.
+    for (const channel of this.#channels.values()) channel._emit("starling:status");
   }
 
   /** Forgets the previous member. The joins of the next one stay as they are. */
