@@ -41,7 +41,8 @@ var load = sync.OnceValue(func() schema { //nolint:gochecknoglobals // it never 
 	makeStrict(s.root)
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft7) // later drafts are slower to compile
-	const name = "embedded:///crd" // a relative one would depend on the working directory
+	// A relative name would depend on the working directory.
+	const name = "embedded:///crd"
 	if err := compiler.AddResource(name, s.root); err != nil {
 		panic("the embedded schema is invalid: " + err.Error())
 	}
