@@ -57,7 +57,7 @@ func TestMisconfiguredGatewayIsHeld(t *testing.T) {
 	})
 }
 
-// A gateway from before 95f8e31e would misunderstand the others. No link to it works, in either
+// A gateway from before 570d626c would misunderstand the others. No link to it works, in either
 // direction, and a new gateway says why it waits until the old one has stopped.
 func TestTooOldGatewayIsRefused(t *testing.T) {
 	withCluster(t, "old new", func(t *testing.T, c *cluster) {

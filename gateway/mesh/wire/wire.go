@@ -59,7 +59,7 @@ const FeatureBatches = 1 << 10
 const Basics = FeatureAsk | FeatureBatches
 
 // IsTooOld reports whether a peer that shares these features must be refused. Those from before
-// 95f8e31e would misunderstand today's history, and lack FeatureOutboxRows.
+// 570d626c would misunderstand today's history, and lack FeatureOutboxRows.
 func IsTooOld(features uint64) bool {
 	return features&Basics != Basics || features&(FeatureHistory|FeatureOutboxRows) == FeatureHistory
 }
