@@ -98,6 +98,12 @@ async function stores(channel, ...expected) {
   assert.deepEqual(await until(() => stored(channel), (all) => all.includes(last), last), expected);
 }
 
+/** The release's editor resets its text just before it takes the focus. */
+async function openEditor(page, text) {
+  await act(message(page, text), "Edit");
+  await field(page, "Edit the message").and(page.locator(":focus")).waitFor();
+}
+
 /** Lets the release's elements save all that they can. The first message arrives, but its answer does not. */
 async function leaveWork(author, other) {
   const channel = await createRoom(author, author, other);
@@ -110,9 +116,9 @@ async function leaveWork(author, other) {
   await until(() => stored(channel), (all) => all.length === 3, "the first message");
   await tab.cut();
   for (const text of ["Second", "Third"]) await say(page, text);
-  await act(message(page, "In the hall"), "Edit");
+  await openEditor(page, "In the hall");
   await say(page, "In the garden", "Edit the message");
-  await act(message(page, "At ten"), "Edit");
+  await openEditor(page, "At ten");
   await field(page, "Edit the message").fill("At noon");
   await field(page).fill("A draft");
   await tab.saves("A draft");
