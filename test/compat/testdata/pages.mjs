@@ -254,7 +254,7 @@ try {
   console.log(JSON.stringify({ before, now }));
 } catch (error) {
   const page = browser.contexts().at(-1)?.pages()[0];
-  console.error(page?.problems, await page?.locator("body").ariaSnapshot());
+  console.error(page?.problems, await page?.locator("body").ariaSnapshot().catch(String));
   throw error;
 } finally {
   await browser.close();
