@@ -9,6 +9,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/store/history"
@@ -43,6 +44,9 @@ func (a *Actions) HasHistory(channel string) bool { return a.opts.History.HasHis
 
 // IsKept reports whether a channel's messages are kept in the archive.
 func (a *Actions) IsKept(channel string) bool { return a.opts.History.IsKept(channel) }
+
+// Hints returns those that a channel's rule asks for.
+func (a *Actions) Hints(channel string) message.Hints { return a.opts.History.Hints(channel) }
 
 // Offers returns [protocol.Welcome.Offers].
 func (a *Actions) Offers() []string { return a.opts.History.AllHints().Features() }

@@ -77,6 +77,7 @@ type Table interface {
 type Actions interface {
 	HasHistory(channel string) bool
 	IsKept(channel string) bool
+	Hints(channel string) message.Hints
 	AwaitRoom()
 	Publish(m actions.Message) (mid string, duplicate bool, err error)
 	WhenStored(channel string, answered func(partial bool))
@@ -380,7 +381,7 @@ func (o *Outbox) look(ctx context.Context) error {
 
 // publish publishes a row's message, unless it is stored or deleted, and has the row deleted.
 func (o *Outbox) publish(d *postgres.OutboxRow) {
-	r := row{OutboxRef: d.OutboxRef, cost: message.Hints{Mentions: true, Files: true}.Rows(d.Payload, false)}
+	r := row{OutboxRef: d.OutboxRef, cost: o.opts.Actions.Hints(d.Channel).Rows(d.Payload, false)}
 	if !d.Stored && !o.opts.IsDeleted(d.Channel, d.MID) {
 		r.channel = d.Channel
 		if err := o.send(d); err != nil {

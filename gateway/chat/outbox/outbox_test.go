@@ -46,8 +46,8 @@ type world struct {
 	deleted, left string
 
 	isLocked, deleteFails, isLonely, isUnstored bool
-	// looks counts the calls of Look.
-	looks int
+	// looks and deletions count the calls of Look and Delete.
+	looks, deletions int
 	// mostRows, unless it is 0, makes a read or a deletion of more rows hang.
 	mostRows int
 }
@@ -212,6 +212,7 @@ func (g *gateway) Delete(ctx context.Context, ids []postgres.OutboxRef, keep map
 	if g.isDown || w.deleteFails {
 		return errDown
 	}
+	w.deletions++
 	for _, id := range ids {
 		if i, found := g.find(id); found && i == 0 { // others are out of order
 			if p := keep[id.MID]; p.At > 0 && p.Boot == g.boot {
@@ -226,6 +227,10 @@ func (g *gateway) Delete(ctx context.Context, ids []postgres.OutboxRef, keep map
 func (g *gateway) AwaitRoom()                     {}
 func (g *gateway) IsKept(channel string) bool     { return channel == "kept" }
 func (g *gateway) HasHistory(channel string) bool { return channel == "kept" || channel == "stored" }
+
+func (g *gateway) Hints(channel string) message.Hints {
+	return message.Hints{Files: g.IsKept(channel)}
+}
 
 func (g *gateway) Publish(m actions.Message) (id string, duplicate bool, err error) {
 	if m.Type == "refused" {
@@ -339,6 +344,27 @@ func TestBatchesThatRunOutOfTimeGetSmaller(t *testing.T) {
 		w.set(func() { w.isUnstored = false })
 		require.Equal(t, "got 400, 0 rows, connected [1]", w.after(time.Minute))
 	})
+}
+
+func TestFilesOnlyMakeBatchesSmallerWhereTheyGetHints(t *testing.T) {
+	deletions := func(channel string) (n int) {
+		synctest.Test(t, func(t *testing.T) {
+			w := start(t, 1, func(w *world) {
+				w.archiver, w.deleteFails, w.gateways[0].opts.MessageBytes = 1, true, 1000
+				w.add(slices.Repeat([]string{channel}, 400)...)
+				for i := range w.rows {
+					w.rows[i].Payload = []byte(`{"files":[` + strings.Repeat(`"a",`, 100) + `"a"]}`)
+				}
+			})
+			require.Equal(t, "got 400, 400 rows, connected [1]", w.after(time.Second))
+			w.set(func() { w.deleteFails = false })
+			require.Equal(t, "got 400, 0 rows, connected [1]", w.after(time.Minute))
+			w.set(func() { n = w.deletions })
+		})
+		return n
+	}
+	require.LessOrEqual(t, deletions("plain"), 2)
+	require.GreaterOrEqual(t, deletions("kept"), 8)
 }
 
 func TestTheSmallerSideOfALongSplitLeavesTheRowsToTheOthers(t *testing.T) {
