@@ -40,17 +40,17 @@ func (h Hints) Features() (names []string) {
 }
 
 // Rows estimates the cost of storing a message, as a number of rows. It takes the payload, or bytes
-// that contain it, and does not parse them. Each kB counts as a row, too.
-func (h Hints) Rows(data []byte, isChange bool) int {
-	// A change may remove all hints of a version that is no longer known. Most remove none, and it is
-	// cheaper than adding them.
+// that contain it, and does not parse them. Each kB counts as a row, too. replacesHints is set for
+// a change, unless the version before it is known to have no hints.
+func (h Hints) Rows(data []byte, replacesHints bool) int {
+	// Most changes remove few hints, and that is cheaper than adding them.
 	const removedPerRow = 5
 	rows := 1 + len(data)>>10
 	add := func(most int, fields ...string) {
 		if mayHave(data, fields...) {
 			rows += min(most, bytes.Count(data, []byte(`"`))/2) // each hint is a string
 		}
-		if isChange {
+		if replacesHints {
 			rows += most / removedPerRow
 		}
 	}
@@ -62,6 +62,9 @@ func (h Hints) Rows(data []byte, isChange bool) int {
 	}
 	return rows
 }
+
+// MayBeIn reports whether a payload may have hints. It takes the same bytes as [Hints.Rows].
+func (h Hints) MayBeIn(data []byte) bool { return h.Rows(data, false) > Hints{}.Rows(data, false) }
 
 // MaxNames is how many members a message can name.
 const MaxNames = 50

@@ -151,7 +151,7 @@ func (l *Log) unarchived(repeatFrom time.Time, rows int, upTo func(*gateway) uin
 				break
 			}
 			b.Messages = append(b.Messages, e.stored())
-			b.Rows += e.channel.rule.Hints.Rows(e.record, e.change)
+			b.Rows += e.channel.rule.Hints.Rows(e.record, e.replacesHints)
 		}
 		p := l.progress(o, last)
 		if o.state == complete {

@@ -72,6 +72,8 @@ func (l *Log) applyChanges(e *entry, m *message.Message) bool {
 	l.changes.latest[m.Position], l.changes.targets[e] = e, m.Position
 	e.channel.changes++
 	if target := l.cluster.at(m.Position); target != nil && !target.change {
+		// The table may still have the version before an unwritten change.
+		e.replacesHints = e.channel.rule.Hints.MayBeIn(target.record) || last != nil && last.replacesHints
 		l.rewrite(target, m)
 	}
 	return true

@@ -376,3 +376,30 @@ func TestEvictedEndIsArchived(t *testing.T) {
 	require.Empty(t, s.Unarchived(time.Time{}, BatchRows).Messages)
 	require.True(t, s.HasRoomToOpen())
 }
+
+// After an outage, edits and deletions catch up as quickly as messages, unless they remove hints.
+func TestChangesOnlyMakeBatchesSmallerIfTheyMayRemoveHints(t *testing.T) {
+	const count = 1000
+	firstBatch := func(payload string) int {
+		g := newLone(t, 1<<30, Rule{
+			Channels: []string{"a"}, Messages: 2 * count, Age: time.Hour, Bytes: 1 << 30, Keep: time.Hour,
+			Hints: message.Hints{Mentions: true, Files: true},
+		})
+		for i := range count {
+			m := sized("a", 0, g.now)
+			m.MID, m.Payload = fmt.Sprint(i), []byte(payload)
+			g.Append(m, nil)
+		}
+		messages := g.Unarchived(time.Time{}, 1<<30)
+		g.Archived(messages.Logs)
+		for _, stored := range messages.Messages {
+			m := stored.Message()
+			m.IsChange, m.Payload, m.Change = true, nil, message.Change{Kind: message.Delete}
+			m.Change.Position.At = g.now.UnixMilli()
+			g.Append(&m, nil)
+		}
+		return len(g.Unarchived(time.Time{}, BatchRows).Messages)
+	}
+	require.Equal(t, count, firstBatch(`{"text":"Hello"}`))
+	require.InDelta(t, 100, firstBatch(`{"files":[{"id":"photo"}]}`), 50)
+}

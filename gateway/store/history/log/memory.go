@@ -84,6 +84,8 @@ type entry struct {
 	mid uint32
 	// hidden is set if clients don't get it, as for a retry. A piece also counts as a change.
 	hidden, change, deleted, piece bool
+	// replacesHints is for [message.Hints.Rows].
+	replacesHints bool
 }
 
 // logged is a place in a gateway's log.
@@ -144,7 +146,7 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	p := m.Logged()
 	e := &entry{
 		channel: c, origin: o, number: p.Number, at: p.At, record: r, mid: hashOf(m.MID),
-		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(), piece: m.IsPiece(),
+		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(), piece: m.IsPiece(), replacesHints: m.IsChange,
 	}
 	l.markActive()
 	k := c.share(o)
