@@ -274,6 +274,14 @@ func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	const left = `SELECT mid FROM starling.messages WHERE sender IS NOT NULL OR payload IS NOT NULL`
 	require.Equal(t, []string{"other"}, server.SQL(left))
 
+	k.insert("'s'", 4*eraseBatch)
+	watched, most := erasureOf("ann"), 0
+	watched.Pace = func(string, int) { most = max(most, k.log.Backlog()) }
+	_, _, err = k.Erase(t.Context(), watched)
+	require.NoError(t, err)
+	require.Less(t, most, eraseBatch, "all rooms wait behind the erasures that are not stored yet")
+	server.SQL("DELETE FROM starling.messages WHERE channel = 's' AND boot = 99")
+
 	k.insert("'r'", 3)
 	slow := Erasure{Member: "ann", Pace: func(string, int) { time.Sleep(eraseTime/2 + 1) }, ForgetReads: func() {}}
 	for _, want := range []string{"2 true", "1 false"} {

@@ -238,6 +238,7 @@ func (e *eraser) inArchive(
 		if err != nil {
 			return err
 		}
+		isStored := e.Archived("")
 		if err := e.underOtherIDs(ctx); err != nil {
 			return err
 		}
@@ -247,6 +248,8 @@ func (e *eraser) inArchive(
 		if e.more || len(list) < eraseBatch {
 			return nil
 		}
+		// Storing keeps the order, so all rooms wait behind these erasures.
+		await(ctx, func() bool { return isStored() || time.Now().After(e.until) })
 	}
 }
 
