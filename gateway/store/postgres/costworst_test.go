@@ -173,6 +173,13 @@ func deletionCeilings() []ceiling {
 			w.isLoop = true
 			w.do(w.ClearMentions(w.ctx, postgres.Membership{Channel: "thread", Member: "muter"}))
 		}},
+		{"read a long thread", 60_000, func(w *world) {
+			w.isLoop = true
+			last := w.stored("thread", w.size)
+			last.About = "thread0"
+			w.is(true, w.do(w.ReadThread(w.ctx, "hider", "thread0", &last)))
+			w.has(0, w.sql("SELECT 1 FROM $.mentions WHERE member = 'hider' AND mid ~ '^thread-' AND NOT is_read LIMIT 1"))
+		}},
 		{"erase a busy member", 25_000, func(w *world) {
 			w.isLoop = true
 			w.do(w.NoteErasure(w.ctx, "ann", time.Now()))

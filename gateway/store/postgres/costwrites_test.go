@@ -114,6 +114,11 @@ func changes() map[string]cost {
 		"read a thread": mentioned(func(w *world, member string, reply *message.Message) {
 			w.do(w.ReadThread(w.ctx, member, "thread0", reply))
 		}),
+		"read the start of a long thread": {run: func(w *world) {
+			first := w.stored("thread", 1)
+			first.About = "thread0"
+			w.is(true, w.do(w.ReadThread(w.ctx, "ann", "thread0", &first)))
+		}},
 		"clear mentions": mentioned(func(w *world, member string, _ *message.Message) {
 			w.do(w.ClearMentions(w.ctx, postgres.Membership{Channel: "thread", Member: member}))
 		}),

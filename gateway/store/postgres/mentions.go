@@ -184,8 +184,11 @@ const givenMembership = `SELECT * FROM starling.memberships s WHERE s.channel = 
 // markRead marks the rows in "cleared" as read. Those that are locked are about to be deleted.
 const markRead = `UPDATE starling.mentions SET is_read = true WHERE ctid = ANY (ARRAY(SELECT place FROM cleared))`
 
+// markRows limits the mentions that a statement marks as read.
+const markRows = 5000
+
 // readThreadSQL moves the position in the thread @about to the message @mid, which belongs to
-// @thread. The row of a copy can have a later position.
+// @thread. The row of a copy can have a later position. It returns whether more may be left.
 func readThreadSQL() string {
 	return `WITH given AS MATERIALIZED (
 		SELECT s.member, s.channel, s.since, ` + rowID("@about::text") + ` AS about, p.* FROM (` + givenMembership + `) s, (
@@ -203,12 +206,12 @@ func readThreadSQL() string {
 		SELECT place FROM given g, unnest('{t,f}'::boolean[]) kind, LATERAL (
 			SELECT ctid AS place FROM starling.mentions x
 			WHERE x.member = g.member AND x.channel = g.channel AND x.since = g.since AND x.is_direct = kind
-				AND NOT x.is_read AND x.about = ANY (ARRAY[g.about])
+				AND NOT x.is_read AND (x.about, x.at) <= (g.about, g.at) AND x.about >= g.about
 				AND ((x.at, x.boot, x.number) <= (g.at, g.boot, g.number)) IS true
-			ORDER BY x.about, x.at OFFSET 0
-		) x
+			ORDER BY x.about DESC, x.at DESC OFFSET 0
+		) x LIMIT @limit
 	), marked AS (` + markRead + `), noted AS (` + wakeInboxes + `)
-	SELECT ` + rowID("@about") + ` = ` + rowID("@thread")
+	SELECT count(*) = @limit FROM cleared`
 }
 
 // ReadThread stores that a member has read a thread up to a message, which may have no row yet.
@@ -219,10 +222,19 @@ func (db *DB) ReadThread(ctx context.Context, member, about string, m *message.M
 	if thread == "" || m.MID == about {
 		thread = m.MID
 	}
-	return db.changeMembership(ctx, member, readThreadSQL(), named{
-		"channel": m.Channel, "member": member, "about": about, "thread": thread,
+	isSame := false // it may still be written after an error
+	compare := statement{
+		sql:  `SELECT ` + rowID("@about::text") + ` = ` + rowID("@thread::text"),
+		args: []any{named{"about": about, "thread": thread}}, into: []any{&isSame},
+	}
+	request := changeRequest{first: []statement{compare}, sql: readThreadSQL(), args: []any{named{
+		"channel": m.Channel, "member": member, "about": about, "thread": thread, "limit": markRows,
 		"mid": m.MID, "at": millis(m.At), "boot": boot(m.Boot), "number": int64(m.Number),
-	})
+	}}}
+	for more := true; more && err == nil; {
+		more, err = db.change(ctx, member, request)
+	}
+	return err == nil && isSame, err
 }
 
 // clearMentionsSQL treats the room as not muted, or mentions would return once it is not. It
@@ -236,8 +248,7 @@ const clearMentionsSQL = `WITH cleared AS MATERIALIZED (
 
 // ClearMentions marks all of a member's stored mentions in a channel as read.
 func (db *DB) ClearMentions(ctx context.Context, m Membership) (err error) {
-	const limit = 5000
-	args := named{"channel": m.Channel, "member": m.Member, "limit": limit}
+	args := named{"channel": m.Channel, "member": m.Member, "limit": markRows}
 	for more := true; more && err == nil; {
 		more, err = db.changeMembership(ctx, m.Member, clearMentionsSQL, args)
 	}
