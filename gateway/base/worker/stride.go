@@ -45,6 +45,13 @@ func (s *Stride) Take(ctx context.Context, most int, step func(size int) (found 
 	return err
 }
 
+// Rest returns the pause that leaves the database to other work, factor times as long as a step
+// took. It is short, because a long step has mostly waited for the end of an outage.
+func Rest(took time.Duration, factor int) time.Duration {
+	const longest = 2 * time.Second
+	return min(time.Duration(factor)*took, longest)
+}
+
 func timeLeft(ctx context.Context) time.Duration {
 	if deadline, ok := ctx.Deadline(); ok {
 		return time.Until(deadline)

@@ -55,3 +55,8 @@ func TestOtherErrorsLeaveTheSize(t *testing.T) {
 	require.Equal(t, refused, s.Take(t.Context(), 1000, func(int) (int, error) { return 0, refused }))
 	require.Equal(t, 1000, s.Size(1000))
 }
+
+func TestAWorkerDoesNotRestForAsLongAsAnOutageTook(t *testing.T) {
+	require.Equal(t, 30*time.Millisecond, worker.Rest(10*time.Millisecond, 3))
+	require.LessOrEqual(t, worker.Rest(time.Minute, 1), 2*time.Second)
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -214,7 +215,7 @@ func (f *Files) search(ctx context.Context, c *check) error {
 	})
 	if err == nil {
 		c.steps++
-		sleep.For(ctx, idleFactor*f.opts.Now().Sub(begin))
+		sleep.For(ctx, worker.Rest(f.opts.Now().Sub(begin), idleFactor))
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -32,7 +33,7 @@ func (s *Search) Run(ctx context.Context) {
 		case ctx.Err() != nil:
 			return
 		case more: // the database gets as much time for other work
-			pause = s.opts.Now().Sub(begin)
+			pause = worker.Rest(s.opts.Now().Sub(begin), 1)
 		case err == nil && s.rules == "":
 			pause = restEvery
 		}
