@@ -2,7 +2,7 @@
 
 import { Starling, type TokenRequest } from "@starling/client";
 import { Identity } from "@starling/client/sharing";
-import { eraseWork, isPresent, noteAbsence, noteMember } from "./storage.js";
+import { eraseWork, hasSignedOut, isPresent, noteAbsence, noteMember } from "./storage.js";
 import { identify, type SignedToken, type TokenSource } from "./token.js";
 
 /** A session may only have expired, so its member's work is kept this long. */
@@ -77,15 +77,15 @@ export class Account {
     if (hasReturned || client.status.phase === "failed") client.connect();
   }
 
-  /** Hides the member's work, and stops sending it. */
+  /** Hides the member's work, and stops sending it. If they have signed out in another tab, it erases it. */
   #suspend(): void {
     const [now, wasAbsent] = [Date.now(), this.absentSince !== undefined];
-    const since = this.absentSince ?? noteAbsence(now) ?? (this.client && now);
+    const since = hasSignedOut() ? undefined : (this.absentSince ?? noteAbsence(now) ?? (this.client && now));
     this.#setAbsence(since);
     this.#isFresh = false;
     this.#listener.changed();
     this.client?.disconnect();
-    if (since === undefined) eraseWork();
+    if (since === undefined) void this.#erase();
     else if (since === now && !wasAbsent) this.#listener.switched();
   }
 

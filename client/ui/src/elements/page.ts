@@ -5,6 +5,7 @@ import type { Author } from "@starling/client/sharing";
 import type { Place } from "../types.js";
 import { Account } from "./account.js";
 import { onNavigation } from "./navigation.js";
+import { noteSignOut } from "./storage.js";
 import type { TokenSource } from "./token.js";
 import type { Configuration, ElementOptions } from "./types.js";
 
@@ -147,6 +148,7 @@ export class Page {
 
   async signOut(): Promise<void> {
     this.#watch();
+    noteSignOut();
     this.#tabs?.postMessage("sign-out");
     await this.#signOutHere();
   }

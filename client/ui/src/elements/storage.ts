@@ -4,6 +4,8 @@
 const [MEMBER, ABSENT] = ["starling-member", "starling-absent"];
 /** The names that state/work.ts and the client's list/saved.ts use. */
 const [DRAFTS, UNSENT] = ["starling-ui", "starling ["];
+/** The time of the latest `signOut`: in localStorage as of now, and in a tab as of its latest token. */
+const SIGNED_OUT = "starling-signed-out";
 
 function attempt<T>(use: (storage: Storage) => T): T | undefined {
   try {
@@ -26,6 +28,19 @@ export function eraseWork(): void {
   });
 }
 
+const latestSignOut = () => attempt(() => localStorage.getItem(SIGNED_OUT));
+
+/** Tells the tabs that don't listen: those that the browser has unloaded, and those on pages without an element. */
+export function noteSignOut(): void {
+  attempt(() => localStorage.setItem(SIGNED_OUT, `${Date.now()}`));
+}
+
+/** Whether any tab has called `signOut` since this one's latest token. */
+export function hasSignedOut(): boolean {
+  const latest = latestSignOut();
+  return Boolean(latest) && latest !== attempt((storage) => storage.getItem(SIGNED_OUT));
+}
+
 /** Notes who is signed in, and erases the work of anybody else. Reports whether the tab's last answer was another. */
 export function noteMember(member: string): boolean | undefined {
   return attempt((storage) => {
@@ -33,6 +48,8 @@ export function noteMember(member: string): boolean | undefined {
     if (before && before !== member) eraseWork();
     storage.removeItem(ABSENT);
     storage.setItem(MEMBER, member);
+    const latest = latestSignOut();
+    if (latest) storage.setItem(SIGNED_OUT, latest);
     return wasAbsent || before !== member;
   });
 }
