@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { Starling } from "@starling/client";
+import { MessageList } from "@starling/client/messages";
 import { buildSync } from "esbuild";
 import { storageIn, tokenOf } from "../../js/test/lib/tab.mjs";
 
@@ -87,4 +89,21 @@ test("a tab that has missed signOut() erases its work as soon as it finds nobody
   browser.session = null;
   await browser.load(later);
   assert.equal(hasWork(later), true);
+});
+
+test("signOut() also erases the plain messages of the app's own client", async (t) => {
+  const browser = openBrowser(t);
+  const tab = (globalThis.sessionStorage = storage());
+  t.after(() => delete globalThis.sessionStorage);
+  const WebSocket = class extends EventTarget { close() {} };
+  const client = new Starling("ws://gateway/ws", { getToken: () => tokenOf("ada"), WebSocket });
+  client.on("error", () => {});
+  const room = client.channel("room");
+  room.join().catch(() => {});
+  new MessageList(room).send("message", "Secret");
+  const page = await browser.load(tab, { client });
+  assert.equal(hasWork(tab), true);
+  void page.signOut();
+  await browser.tick(2_000);
+  assert.equal(hasWork(tab), false);
 });

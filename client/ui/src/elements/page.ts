@@ -155,7 +155,8 @@ export class Page {
 
   #signOutHere(): Promise<unknown> {
     this.#cancelCheck();
-    return Promise.all([this.#account.signOut(), this.#first("client")?.close()]);
+    // Closing a client stores its plain messages as failed ones, so erasing comes last.
+    return Promise.all([this.#first("client")?.close(), this.#account.signOut()]);
   }
 
   #first<Name extends keyof ElementOptions>(name: Name): ElementOptions[Name] {
