@@ -128,6 +128,28 @@ test("a copy of a tab does not send what was sent or taken back, also after the 
   assert.deepEqual([late, tab.gateway.stored], [["one sent", "one failed", "oops failed"], inRoom("one")]);
 });
 
+test("with a full localStorage, a copy of a tab sends only what the history lacks", async (t) => {
+  const tab = openTab(t);
+  const setItem = () => { throw new DOMException("full", "QuotaExceededError"); };
+  globalThis.localStorage = { ...storageIn(() => ({})), setItem };
+  t.after(() => delete globalThis.localStorage);
+  const { say } = await open(tab);
+  tab.gateway.cut();
+  await tab.tick();
+  say("one");
+  await tab.tick(HOUR);
+  const copy = { ...tab.storage };
+  await online(tab);
+  assert.deepEqual(tab.gateway.stored, inRoom("one"));
+  await tab.tick(HOUR);
+  tab.storage = copy;
+  const { list } = await open(tab);
+  assert.deepEqual([shown(list), tab.gateway.stored], [["one sent", "one failed"], inRoom("one")]);
+  list.retry(list.items[1]);
+  await tab.tick();
+  assert.deepEqual(tab.gateway.stored, inRoom("one", "one"));
+});
+
 test("without the option, a message fails after 100 s, and stays so after a reload with an outbox", async (t) => {
   const tab = openTab(t);
   const before = await open(tab, { ordered: false });

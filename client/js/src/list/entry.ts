@@ -6,7 +6,7 @@ import { type Author, KNOWN_MEMBER } from "../connection/identity.js";
 import { isOld } from "./doubt.js";
 import { type Item, NONE, type Prepare } from "./item.js";
 import { type Failure, RELOADED, type Saved } from "./saved.js";
-import { expiredUntil, type Note, readNote, writeNote } from "./tabs.js";
+import { expiredUntil, isFull, type Note, readNote, writeNote } from "./tabs.js";
 
 export const TOO_LATE = { name: "StarlingError", code: "too_late", message: "the message may have been published" };
 export const TIMEOUT = { name: "TimeoutError", code: "timeout", message: "no gateway has answered" };
@@ -43,6 +43,8 @@ export interface Entry extends Omit<Saved, "failure"> {
   hasWaited?: boolean;
   /** The id of the latest note about it that this page has read or written. */
   noteId?: string;
+  /** Whether `doubtWithoutNotes` has seen it, or the user has taken the risk of a second copy. */
+  isCleared?: boolean;
 }
 
 export const errorOf = (failure: Failure, cause?: unknown): StarlingError =>
@@ -101,4 +103,12 @@ export function askTabs(entry: Entry): Note | undefined {
     if (entry.isDue) mark(entry, errorOf(TIMEOUT));
   }
   return undefined;
+}
+
+/** If no tab can write notes, another one may have sent an old message. Then it counts as tried, and is searched. */
+export function doubtWithoutNotes(entry: Entry): void {
+  const tried = { at: entry.item.ts };
+  if (entry.tried || entry.isCleared || !isOld(tried)) return;
+  entry.isCleared = true;
+  if (isFull()) entry.tried = tried;
 }

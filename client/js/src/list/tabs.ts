@@ -7,6 +7,9 @@ import { attempt, type Tried } from "./saved.js";
 const PREFIX = "starling-key ";
 /** The item with the time of the latest note that has expired. */
 const EXPIRED = "starling-keys-expired";
+const PROBE = "starling-keys-probe";
+/** About as many characters as a note takes. */
+const NOTE_LENGTH = 200;
 /** How long a note is kept. */
 const NOTE_MS = 7 * 24 * 60 * 60_000;
 // Looking for expired notes reads all of them, so it only happens this often.
@@ -33,6 +36,17 @@ export function writeNote(key: string, deed: Deed): string {
   const note: Note = { ...deed, id: randomId(), at: Date.now() };
   attempt(() => localStorage.setItem(PREFIX + key, JSON.stringify(note)));
   return note.id;
+}
+
+/** Reports whether the app has filled the storage, so that tabs can't write notes. */
+export function isFull(): boolean {
+  try {
+    localStorage.setItem(PROBE, " ".repeat(NOTE_LENGTH));
+    localStorage.removeItem(PROBE);
+    return false;
+  } catch (error) {
+    return (error as Error).name === "QuotaExceededError";
+  }
 }
 
 /** Returns the time until which notes may be missing. */

@@ -17,6 +17,7 @@ import { findWithdrawn, hasSameContent, isOld, mayBe, memberOf, search, SKEW_MS 
 import {
   askTabs,
   CLOSED,
+  doubtWithoutNotes,
   type Entry,
   errorOf,
   fromSaved,
@@ -107,6 +108,7 @@ export class Unsent {
     if (!entry.isDue && isOld(entry.tried)) entry.tried = undefined;
     entry.prepare = prepare ?? entry.prepare;
     entry.isReviewed = false;
+    entry.isCleared = true;
     this.#begin(entry);
   }
 
@@ -235,6 +237,7 @@ export class Unsent {
       busy.add(entry.item.about);
       if (state !== "joined") entry.isReviewed = false;
       if (!isFirst || entry.step || state !== "joined" || this.#is(entry.progress.author, "pending")) continue;
+      doubtWithoutNotes(entry);
       // One that may have arrived must stay as it is.
       if (!entry.tried && !entry.isReviewed) entry.prepare ??= queuesOf(client).review?.(name, entry.item);
       entry.isReviewed = Boolean(entry.prepare);
