@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -37,7 +38,7 @@ type job struct {
 	alone bool
 	// read is equal for jobs that share a read of the database: see [actions.Budget.Admit]. Optional.
 	read any
-	// aside is the queue for a slow job that other requests need not wait for. It only applies if the
+	// aside is the queue for a job that other requests need not wait for. It only applies if the
 	// client accepts answers in any order. Optional.
 	aside *atomic.Pointer[queue]
 	// bytes is the memory that the job holds, without jobBytes.
@@ -49,6 +50,9 @@ type job struct {
 	channel, mid string
 	span         *telemetry.Span
 	queued       time.Time
+	// after is the done of a job in another queue that must end first. done is closed at the end of
+	// this job. Both are nil unless they are needed.
+	after, done chan struct{}
 }
 
 // precedesPublish reports whether the reply to a later publish in a channel must wait for the job.
@@ -69,6 +73,19 @@ type queue struct {
 	bytes int
 	// shrunk gets a value when a job is done, and is closed after the last one.
 	shrunk chan struct{}
+}
+
+// end returns a channel that is closed after the jobs so far, or nil if there are none. q may be
+// nil.
+func (q *queue) end() chan struct{} {
+	if q == nil {
+		return nil
+	}
+	last := q.jobs[len(q.jobs)-1]
+	if last.done == nil {
+		last.done = make(chan struct{})
+	}
+	return last.done
 }
 
 const (
@@ -159,7 +176,7 @@ func (s *Session) answerAt(place *job, frame []byte) {
 // inOrder completes a request after all earlier ones: now, if nothing has to wait, and otherwise in
 // the queue. The caller holds turn.
 func (s *Session) inOrder(r *protocol.Request, j *job) *protocol.Error {
-	if j.slow || s.hasEarlier() {
+	if j.slow || s.hasEarlier() || j.aside != nil && s.unordered {
 		j.request, j.id, j.channel, j.mid = r.Type, r.ID, r.Channel, r.MID
 		j.bytes += len(r.Channel) + len(r.MID) + len(r.After) + len(r.Before)
 		j.span, s.span = s.span, nil
@@ -188,6 +205,9 @@ func (s *Session) push(j *job) {
 	if j.aside != nil && s.unordered {
 		place = j.aside
 	}
+	if place == &s.queryQueue { // a query shows what earlier requests have changed
+		j.after = s.queue.Load().end()
+	}
 	q := place.Load()
 	if q == nil {
 		q = &queue{shrunk: make(chan struct{}, 1)}
@@ -200,11 +220,12 @@ func (s *Session) push(j *job) {
 }
 
 // budgeted is like inOrder for a request that reads stored messages. If the member reads many, the
-// request waits for its turn or is refused.
+// request waits for its turn or is refused. Unless the job names another queue, it uses queryQueue.
 func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 	a, budget := s.server.opts.Actions, s.server.opts.Actions.Budget()
 	needsAdmission := j.slow && actions.NeedsAdmission(r)
 	j.slow = j.slow || budget.IsHeavy(s.member)
+	j.aside = cmp.Or(j.aside, &s.queryQueue)
 	run, leave, discards := j.run, func() {}, a.Discards(s.member)
 	j.wait = func() *protocol.Error {
 		patience := func() time.Duration { return actions.MaxReadDelay - time.Since(j.queued) }
@@ -282,6 +303,9 @@ func (s *Session) work(place *atomic.Pointer[queue]) {
 		j := q.jobs[0]
 		j.passed = true
 		s.mu.Unlock()
+		if j.after != nil {
+			<-j.after
+		}
 		if len(j.frame) > largeAnswer {
 			s.AwaitOutput()
 		}
@@ -294,6 +318,9 @@ func (s *Session) work(place *atomic.Pointer[queue]) {
 		q.jobs[0], q.jobs = nil, q.jobs[1:]
 		q.bytes -= jobBytes + j.bytes
 		sleep.Wake(q.shrunk)
+		if j.done != nil {
+			close(j.done)
+		}
 	}
 	place.Store(nil)
 	close(q.shrunk)
@@ -347,8 +374,8 @@ func (s *Session) awaitQueues() {
 	}
 }
 
-func (s *Session) queues() [3]*atomic.Pointer[queue] {
-	return [...]*atomic.Pointer[queue]{&s.queue, &s.sideQueue, &s.readQueue}
+func (s *Session) queues() [4]*atomic.Pointer[queue] {
+	return [...]*atomic.Pointer[queue]{&s.queue, &s.queryQueue, &s.sideQueue, &s.readQueue}
 }
 
 func (s *Session) awaitQueue(q *queue) {

@@ -209,6 +209,50 @@ func TestRefusedPublishesAndPingsWaitForNoQueryIfAnswersAreUnordered(t *testing.
 	})
 }
 
+func TestJoinsAndPublishesWaitForNoQueryIfAnswersAreUnordered(t *testing.T) {
+	for request, fields := range map[string]string{"history": `"limit":5`, "unread": `"channels":["kept"]`} {
+		synctest.Test(t, func(t *testing.T) {
+			srv, freeze, thaw := withFrozenArchive(t)
+			ann := newCaller(t, srv, "ann")
+			ann.session.do(func() { ann.session.unordered = true })
+			freeze()
+			ann.ask(request, "kept", fields)
+			ann.ask("history", "mem")
+			for _, channel := range []string{"live", "mem", "kept"} {
+				ann.ask("join", channel)
+			}
+			ann.ask("publish", "mem", `"type":"message"`)
+			ann.ask("leave", "live")
+			require.Equal(t, "3 4 5 6 starling:position 7", ann.got(), request)
+			thaw()
+			require.Equal(t, "1:unavailable 2", ann.got(), "queries keep their order")
+		})
+	}
+}
+
+func TestQueriesFollowEarlierJoinsAndChangesIfAnswersAreUnordered(t *testing.T) {
+	for request, fields := range map[string]string{
+		"join": `"limit":5`, "edit": `"mid":"old","payload":1`, "delete": `"mid":"old"`, "read": `"mid":"old"`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			srv, freeze, thaw := withFrozenArchive(t)
+			ann := newCaller(t, srv, "ann")
+			rules, err := auth.NewRules([]settings.ChannelRule{{Channels: []string{"*"}, Allow: []string{"join", "edit", "history"}}})
+			require.NoError(t, err)
+			ann.session.do(func() {
+				ann.session.unordered = true
+				ann.session.client.Permit(rules.For(nil), "")
+			})
+			freeze()
+			ann.ask(request, "kept", fields)
+			ann.ask("history", "kept")
+			require.Empty(t, ann.got(), request)
+			thaw()
+			require.Regexp(t, `^1(:unavailable)? 2:unavailable$`, ann.got(), request)
+		})
+	}
+}
+
 func TestAPublishPassesChangesThatWaitForAQuery(t *testing.T) {
 	for _, request := range []string{"edit", "delete", "stop"} {
 		synctest.Test(t, func(t *testing.T) {

@@ -112,6 +112,7 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
+	j.aside = &s.queryQueue
 	if r.Total { // a total is slow while many members request theirs
 		j.aside = &s.sideQueue
 	}

@@ -109,9 +109,11 @@ type Session struct {
 	// goroutine. See do.
 	turn sync.Mutex
 	// queue is nil unless answers wait for an earlier request. It only changes while mu is held.
-	// sideQueue is the same for jobs that keep no order with the others, and readQueue for read
-	// positions that wait for a shared commit.
-	queue, sideQueue, readQueue atomic.Pointer[queue]
+	// If the client accepts answers in any order, three more queues keep slow jobs out of it:
+	//   - queryQueue has reads of stored messages, each of which follows the earlier jobs of queue.
+	//   - sideQueue has jobs that keep no order with the others, such as searches.
+	//   - readQueue has read positions that wait for a shared commit.
+	queue, queryQueue, sideQueue, readQueue atomic.Pointer[queue]
 
 	mu      sync.Mutex
 	closed  bool
