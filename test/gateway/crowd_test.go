@@ -15,7 +15,7 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// Together, the pages take the database much longer than one request may take.
+// More people ask at once than the gateway reads for.
 func TestACrowdGetsItsRooms(t *testing.T) {
 	t.Parallel()
 	const people = 300
@@ -73,6 +73,12 @@ func TestASlowStartCausesNoGap(t *testing.T) {
 // slowURL returns a URL of a database that delays the requests that contain a text.
 func slowURL(t *testing.T, db *postgrestest.Server, text string, delay time.Duration) string {
 	t.Helper()
+	return watchedURL(t, db, text, func() { time.Sleep(delay) })
+}
+
+// watchedURL returns a URL of a database. It calls found before each request that contains a text.
+func watchedURL(t *testing.T, db *postgrestest.Server, text string, found func()) string {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(func() { listener.Close() })
@@ -88,21 +94,21 @@ func slowURL(t *testing.T, db *postgrestest.Server, text string, delay time.Dura
 				continue
 			}
 			go relay(c, server)
-			go relay(delayedConn{server, text, delay}, c)
+			go relay(watchedConn{server, text, found}, c)
 		}
 	}()
 	return strings.Replace(db.URL(), db.Address, listener.Addr().String(), 1)
 }
 
-type delayedConn struct {
+type watchedConn struct {
 	net.Conn
 	text  string
-	delay time.Duration
+	found func()
 }
 
-func (c delayedConn) Write(b []byte) (int, error) {
+func (c watchedConn) Write(b []byte) (int, error) {
 	if strings.Contains(string(b), c.text) {
-		time.Sleep(c.delay)
+		c.found()
 	}
 	return c.Conn.Write(b)
 }

@@ -13,6 +13,15 @@ func For(ctx context.Context, owner string) context.Context {
 	return context.WithValue(ctx, ownerKey{}, owner)
 }
 
+type aloneKey struct{}
+
+// Alone returns a context for operations that are known to be slow. Those who could combine them
+// with the work of other owners check [IsAlone] first.
+func Alone(ctx context.Context) context.Context { return context.WithValue(ctx, aloneKey{}, true) }
+
+// IsAlone reports whether a context is from [Alone].
+func IsAlone(ctx context.Context) bool { return ctx.Value(aloneKey{}) != nil }
+
 func ownerOf(ctx context.Context) string {
 	owner, _ := ctx.Value(ownerKey{}).(string)
 	return owner

@@ -255,6 +255,9 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 	}
 	j.run = func(ctx context.Context) ([]byte, *protocol.Error) {
 		defer leave()
+		if budget.IsHeavy(s.member) { // or others would wait for its statements in a shared round trip
+			ctx = fair.Alone(ctx)
+		}
 		return run(ctx)
 	}
 	return s.inOrder(r, j)

@@ -98,6 +98,8 @@ type DB struct {
 	access, inbox, totals, rooms quota
 	// files is for the bytes of files, search for searches, and upkeep for work that nobody waits for.
 	files, search, upkeep quota
+	// reading counts the calls of [share] that have not returned.
+	reading atomic.Int64
 	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
 	// empty.
 	isAdmitted atomic.Bool
@@ -159,7 +161,7 @@ func Open(cfg Config) (*DB, error) {
 	db.writers.role = writing
 	db.chores = db.newQuota(1, timeouts+byIndex+durable)
 	db.writers.isWatched, db.chores.isWatched = true, true
-	db.readers = db.newQuota(2, timeouts+byIndex)
+	db.readers = db.newQuota(readerConnections, timeouts+byIndex)
 	db.outbox = db.newQuota(2, timeouts+outboxSettings)
 	db.builder = db.newQuota(1, timeouts)
 	db.builder.role = building
@@ -182,6 +184,7 @@ func Open(cfg Config) (*DB, error) {
 // Close ends all operations and connections.
 func (db *DB) Close() {
 	db.pool.close()
+	db.lookups.trips.Wait()
 	db.lookups.reads.Wait()
 	db.lookups.counts.Wait()
 	db.lookups.changes.Wait()

@@ -36,6 +36,7 @@ func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"late batch": testLateBatch,
 		"late names": testLateWritesNameNoErasedMember,
 		"reads":      testReads,
+		"shared":     testSharedReads,
 		"related":    testRelatedCopy,
 	})
 }

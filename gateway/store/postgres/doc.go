@@ -71,6 +71,7 @@
 //   - db.go opens a DB. quota.go gives each kind of work a share of the connections in pool.go.
 //   - conn.go runs statements, and arguments.go numbers their arguments. functions.go and
 //     names.go make frequent ones cheaper.
+//   - shared.go lets reads that wait for a connection share a round trip.
 //   - url.go parses the URL, errors.go explains failures, and probe.go has the health checks.
 //   - newurl.go tries a changed URL before it replaces the working one.
 //   - unchanged.go saves polls while nothing is committed.

@@ -141,11 +141,14 @@ const findFileSQL = `SELECT ` + fileColumns + `,
 
 // File returns a file. If there is none, the error is [ErrUnknown].
 func (db *DB) File(ctx context.Context, id string) (*File, error) {
-	f := new(File)
-	err := db.readers.use(ctx, "looking up a file", func(c *conn) error {
-		return c.oneRow(ctx, findFileSQL, named{"id": id}, append(f.into(), &f.IsDropped)...)
+	f, err := share(ctx, db, "looking up a file", func(f *File) read {
+		find := statement{sql: findFileSQL, args: []any{named{"id": id}}, into: append(f.into(), &f.IsDropped)}
+		return read{statements: []statement{find}, rows: 1}
 	})
-	return f, err
+	if err == nil && f.ID == "" {
+		err = failf(ErrUnknown, "the file is gone")
+	}
+	return &f, err
 }
 
 // oneRow runs a statement about a file. If it returns no row, the error is [ErrUnknown].

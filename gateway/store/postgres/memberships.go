@@ -241,13 +241,13 @@ const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean TH
 // the list begins with the member that follows bob. Only Read and Role are set without
 // withPrivate.
 func (db *DB) Members(ctx context.Context, channel, after string, limit int, withPrivate bool) ([]Member, error) {
-	var list []Member
-	m := Member{Read: Read{Channel: channel}}
-	err := db.readers.use(ctx, "listing memberships", func(c *conn) error {
+	return share(ctx, db, "listing memberships", func(list *[]Member) read {
+		m := Member{Read: Read{Channel: channel}}
 		into := append(m.into(), &m.Read.Member, (*millis)(&m.HiddenUntil))
-		return c.query(ctx, membersSQL, []any{channel, after, limit, withPrivate}, into, func() { list = append(list, m) })
+		args := []any{channel, after, limit, withPrivate}
+		members := statement{membersSQL, args, into, func() { *list = append(*list, m) }}
+		return read{statements: []statement{members}, rows: limit}
 	})
-	return list, err
 }
 
 const (

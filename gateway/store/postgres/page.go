@@ -87,18 +87,15 @@ func (q *Query) next() (sql string, args []any) {
 }
 
 // Page returns a part of a channel. It is as fast for old messages as for new ones.
-func (db *DB) Page(ctx context.Context, q Query) (p Page, err error) {
+func (db *DB) Page(ctx context.Context, q Query) (Page, error) {
 	from := cmp.Or(q.From, message.Position{At: never})
 	if q.Forward {
 		from = cmp.Or(q.From, message.Position{At: -never})
 	}
 	next, args := q.next()
-	err = db.readers.use(ctx, "reading a page", func(c *conn) error {
-		p = Page{}
-		p.Written, err = c.readWith(ctx, q.Tail, p.walk(from, q.Limit, q.Bytes, next, args...))
-		return err
+	return share(ctx, db, "reading a page", func(p *Page) read {
+		return q.Tail.read(&p.Written, max(0, q.Limit), p.walk(from, q.Limit, q.Bytes, next, args...))
 	})
-	return p, err
 }
 
 // walk returns the statement that fills a page with [steps].
@@ -124,16 +121,15 @@ func findSQL() string {
 // Find returns a message of a channel, also if it was deleted. For a copy, it returns the original.
 // If it is not stored, the error is [ErrUnknown].
 func (db *DB) Find(ctx context.Context, channel, mid string) (message.Message, error) {
-	var r row
-	err := db.readers.use(ctx, "reading a message", func(c *conn) error {
-		found := false
-		err := c.query(ctx, findSQL(), []any{named{"mid": mid, "channel": channel}}, r.into(), func() { found = true })
-		if err == nil && !found {
-			return failf(ErrUnknown, "message %q is not stored in channel %q", mid, channel)
-		}
-		return err
+	m, err := share(ctx, db, "reading a message", func(m *message.Message) read {
+		var r row
+		find := statement{findSQL(), []any{named{"mid": mid, "channel": channel}}, r.into(), func() { *m = r.message() }}
+		return read{statements: []statement{find}, rows: 1}
 	})
-	return r.message(), err
+	if err == nil && m.MID == "" {
+		err = failf(ErrUnknown, "message %q is not stored in channel %q", mid, channel)
+	}
+	return m, err
 }
 
 const messagesSQL = `SELECT ` + columns + `, payload FROM (

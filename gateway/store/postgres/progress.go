@@ -148,11 +148,7 @@ type Tail struct {
 // Written returns the IDs of those messages of a tail that the table has, or another copy of them.
 // It also returns those whose sender has since been erased, because they need no row.
 func (db *DB) Written(ctx context.Context, t Tail) (mids []string, err error) {
-	err = db.readers.use(ctx, "looking for messages", func(c *conn) error {
-		mids, err = c.readWith(ctx, t)
-		return err
-	})
-	return mids, err
+	return share(ctx, db, "looking for messages", func(mids *[]string) read { return t.read(mids, 0) })
 }
 
 func writtenSQL() string {
@@ -165,21 +161,14 @@ func writtenSQL() string {
 				FROM starling.keys k WHERE k.hash = t.hash)) OR ` + isErased("sender", "t.at") + `)`
 }
 
-// readWith is [DB.Written], followed by other statements in the same round trip.
-func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
-	var (
-		senders []string
-		found   bool
-	)
+// read returns [DB.Written], followed by statements that ask for a number of rows.
+func (t Tail) read(written *[]string, rows int, list ...statement) read {
+	var senders []string
 	for i := range t.Messages {
 		senders = append(senders, t.Messages[i].From)
 	}
 	mids, hashes, times := identify(t.Messages)
-	args := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow, senders}
-	first := statement{sql: writtenSQL(), args: args, into: []any{&found, &written}}
-	err = c.readCommitted(ctx, append([]statement{first}, list...)...)
-	if err == nil && !found {
-		return nil, errLost()
-	}
-	return written, err
+	args, found := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow, senders}, new(bool)
+	first := statement{sql: writtenSQL(), args: args, into: []any{found, written}}
+	return read{statements: append([]statement{first}, list...), rows: len(mids) + rows, hasBatch: found}
 }

@@ -79,9 +79,9 @@ func (q quota) useAny(ctx context.Context, what string, fn func(c *conn) error) 
 // of a long queue would begin just before its deadline, and the database would work for nobody.
 func (q quota) enter(ctx context.Context) error {
 	waiting := ctx
-	if deadline, ok := ctx.Deadline(); ok {
+	if latest, ok := latestBegin(ctx); ok {
 		var cancel context.CancelFunc
-		waiting, cancel = context.WithTimeout(ctx, time.Until(deadline)/4*3)
+		waiting, cancel = context.WithDeadline(ctx, latest)
 		defer cancel()
 	}
 	if q.slots.Enter(waiting) {
@@ -89,6 +89,15 @@ func (q quota) enter(ctx context.Context) error {
 	}
 	<-ctx.Done() // callers recognize a slow database by their deadline
 	return ctx.Err()
+}
+
+// latestBegin returns when the last quarter of a context's time begins, if it has a deadline.
+func latestBegin(ctx context.Context) (latest time.Time, ok bool) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return time.Time{}, false
+	}
+	return deadline.Add(-time.Until(deadline) / 4), true
 }
 
 func (q quota) leave() { q.slots.Leave() }

@@ -2,9 +2,11 @@ package postgres_test
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -100,4 +102,39 @@ func (s *store) saveReads(t *testing.T, list []postgres.Read) {
 	t.Helper()
 	_, err := s.SaveReads(t.Context(), list)
 	require.NoError(t, err)
+}
+
+// A crowd's reads share round trips. Each gets its own rows, even beside a statement that fails.
+func testSharedReads(t *testing.T, s *store) {
+	const readers = 20
+	var all []message.Message
+	for n := range readers {
+		all = append(all, messages(fmt.Sprint("c", n), n+1)...)
+	}
+	s.write(t, postgres.Batch{Messages: all})
+	s.sql(fmt.Sprintf("SELECT $.add_member('c' || n, 'm' || n) FROM generate_series(0, %d) n", readers))
+	for _, isBroken := range []bool{false, true} {
+		if isBroken {
+			s.sql("ALTER TABLE $.memberships RENAME muted TO other")
+		}
+		var crowd sync.WaitGroup
+		for n := range readers {
+			channel := fmt.Sprint("c", n)
+			crowd.Go(func() {
+				page, err := s.Page(t.Context(), postgres.Query{Channel: channel, Limit: readers, Bytes: 1 << 20})
+				if assert.NoError(t, err) && assert.Len(t, page.Messages, n+1) {
+					assert.Equal(t, channel, page.Messages[0].Channel)
+				}
+			})
+			crowd.Go(func() {
+				list, err := s.Members(t.Context(), channel, "", 5, false)
+				if isBroken {
+					assert.ErrorContains(t, err, "listing memberships: column s.muted does not exist")
+				} else if assert.NoError(t, err) && assert.Len(t, list, 1) {
+					assert.Equal(t, fmt.Sprint("m", n), list[0].Read.Member)
+				}
+			})
+		}
+		crowd.Wait()
+	}
 }

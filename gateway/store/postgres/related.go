@@ -74,36 +74,40 @@ func (db *DB) Relate(ctx context.Context, channel string, except Tail, list []*R
 	omitted, hashes, times := identify(except.Messages)
 	batch := Tail{After: except.After} // each round trip may reach another server
 	args := []any{channel, omitted, about, most, wanted, hashes, times, dedupe.CopyWindow}
-	return db.readers.use(ctx, "reading related events", func(c *conn) error {
-		var (
-			counts    map[string]int
-			mids, all []string
-			owners    []*Related // owners[i] gets the event all[i]
-			rest      = list
-		)
-		count := statement{countRelatedSQL(), args, []any{&counts, &mids}, func() {
-			for typ, n := range counts {
-				rest[0].Counts[typ] += n
-			}
-			for _, mid := range mids {
-				all, owners = append(all, mid), append(owners, rest[0])
-			}
-			counts = nil
-			rest = rest[1:]
+	type tally struct {
+		counts map[string]int
+		mids   []string
+	}
+	tallies, err := share(ctx, db, "counting related events", func(tallies *[]tally) read {
+		var t tally
+		count := statement{countRelatedSQL(), args, []any{&t.counts, &t.mids}, func() {
+			*tallies, t = append(*tallies, t), tally{}
 		}}
-		_, err := c.readWith(ctx, batch, count)
-		if err != nil || len(all) == 0 {
-			return err
-		}
-		var page Page
-		events := page.walk(message.Position{}, len(all), bytes, nextRelated, all)
-		_, err = c.readWith(ctx, batch, events)
-		for i, r := range owners {
-			r.Cut = i >= len(page.Messages)
-			if !r.Cut {
-				r.Events = append(r.Events, page.Messages[i])
-			}
-		}
-		return err
+		return batch.read(new([]string), len(list), count)
 	})
+	var (
+		all    []string
+		owners []*Related // owners[i] gets the event all[i]
+	)
+	for i, t := range tallies {
+		for typ, n := range t.counts {
+			list[i].Counts[typ] += n
+		}
+		for _, mid := range t.mids {
+			all, owners = append(all, mid), append(owners, list[i])
+		}
+	}
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	page, err := share(ctx, db, "reading related events", func(p *Page) read {
+		return batch.read(&p.Written, len(all), p.walk(message.Position{}, len(all), bytes, nextRelated, all))
+	})
+	for i, r := range owners {
+		r.Cut = i >= len(page.Messages)
+		if !r.Cut {
+			r.Events = append(r.Events, page.Messages[i])
+		}
+	}
+	return err
 }

@@ -1,0 +1,125 @@
+package gateway_test
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// A distantTest counts the round trips to the database that name a member, room or message with
+// "far-". So it leaves out polls, and what a new connection does to prepare statements.
+type distantTest struct {
+	*roomsTest
+	trips atomic.Int64
+}
+
+// startDistant gives each member far-N a room chat:far-N with the message far-N, from 1 on.
+func startDistant(t *testing.T, people int, delay time.Duration) *distantTest {
+	t.Helper()
+	d, db := new(distantTest), postgrestest.Start(t)
+	url := watchedURL(t, db, "far-", func() {
+		d.trips.Add(1)
+		time.Sleep(delay)
+	})
+	d.roomsTest = startRoomsOn(t, db, 1, keepIn(t, url), func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, `history.rules=[{channels: ["chat:*", "quiet:*"], keep: 720h, shareReads: true, notify: true, files: true}]`)
+	})
+	db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships SELECT 'chat:far-' || n, 'far-' || n FROM generate_series(1, %d) n;
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
+		SELECT member, channel, now() - interval '2 days', 0, 0, 'chat', '1', 0 FROM starling.memberships`, people))
+	return d
+}
+
+// requireTrips requires that do takes between least and most round trips. It repeats do
+// until then, because a busy machine causes timeouts.
+func (d *distantTest) requireTrips(what string, least, most int, do func() (ok bool)) {
+	d.t.Helper()
+	eventually(d.t, func() bool {
+		d.trips.Store(0)
+		ok := do()
+		trips := int(d.trips.Load())
+		d.t.Logf("%s: %d round trips", what, trips)
+		return ok && least <= trips && trips <= most
+	}, fmt.Sprintf("%s takes %d to %d round trips", what, least, most))
+}
+
+// answered reads some answers of a connection, and reports whether none is an error.
+func (p *peer) answered(answers int) bool {
+	p.t.Helper()
+	ok := true
+	for range answers {
+		ok = p.reply().Type == "reply" && ok
+	}
+	return ok
+}
+
+// docs/contributing/architecture.md lists these numbers.
+func TestRoundTripsOfEachRequest(t *testing.T) {
+	t.Parallel()
+	d := startDistant(t, 1, 0)
+	d.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, about) VALUES
+		('far-liked', 'chat:far-1', now() - interval '3 days', 0, 0, 'chat', '1', 0, NULL),
+		('far-like', 'chat:far-1', now() - interval '3 days', 0, 1, 'like', '1', 0, 'far-liked')`)
+	const room = `"channel":"chat:far-1"`
+	ann := d.connect(0, "far-1")
+	d.requireTrips("join", 1, 1, func() bool {
+		ann = d.connect(0, "far-1")
+		ann.say(`{"type":"join","id":1,"payload":{%s}}`, room)
+		return ann.answered(1)
+	})
+	for _, tt := range []struct {
+		request, fields string
+		trips           int
+	}{
+		{"inbox", ``, 2},
+		{"inbox", `"total":true`, 4},
+		{"inbox", `"channels":["chat:far-1"]`, 1},
+		{"history", room, 1},
+		{"history", room + `,"related":100,"limit":1`, 2},
+		{"history", room + `,"related":100`, 3},
+		{"history", room + `,"before":"far-1"`, 2},
+		{"memberships", room, 1},
+		{"unread", `"channels":["chat:far-1"]`, 2},
+		{"mentions", ``, 1},
+	} {
+		d.requireTrips(tt.request+" "+tt.fields, tt.trips, tt.trips, func() bool {
+			ann.say(`{"type":%q,"id":1,"payload":{%s}}`, tt.request, tt.fields)
+			return ann.answered(1)
+		})
+	}
+}
+
+// Alone, each of them would need eight.
+func TestACrowdSharesRoundTrips(t *testing.T) {
+	t.Parallel()
+	const people = 60
+	d := startDistant(t, people, 20*time.Millisecond)
+	d.requireTrips("opening all chats", 1, 2*people, func() bool {
+		var peers []*peer
+		for n := range people {
+			peers = append(peers, d.connect(0, fmt.Sprint("far-", n+1)))
+		}
+		requests := []string{
+			`"inbox","payload":{"total":true}`, `"join","payload":{ROOM}`,
+			`"history","payload":{ROOM,"limit":30,"related":100}`, `"memberships","payload":{ROOM}`,
+		}
+		for _, request := range requests {
+			for n, p := range peers {
+				p.say(`{"id":1,"type":%s}`, strings.ReplaceAll(request, "ROOM", fmt.Sprintf(`"channel":"chat:far-%d"`, n+1)))
+			}
+		}
+		ok := true
+		for _, p := range peers {
+			ok = p.answered(len(requests)) && ok
+			p.Close()
+		}
+		return ok
+	})
+}
