@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -121,5 +122,55 @@ func TestACrowdSharesRoundTrips(t *testing.T) {
 			p.Close()
 		}
 		return ok
+	})
+}
+
+func TestReadersOfAPhotoShareItsRows(t *testing.T) {
+	t.Parallel()
+	const readers = 40
+	d := startDistant(t, 0, 20*time.Millisecond)
+	d.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships (channel, member, hidden_until)
+			SELECT 'chat:1', 'm' || n, CASE WHEN n %% 2 = 1 THEN now() END FROM generate_series(0, %d) n;
+		INSERT INTO starling.files (id, channel, name, size, type, in_bucket)
+			VALUES ('far-photo', 'chat:1', 'a', 5, 'image/png', false);
+		INSERT INTO starling.file_parts VALUES ('far-photo', 0, 'bytes');
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
+			VALUES ('far-1', 'chat:1', now() - interval '2 days', 0, 0, 'chat', '%s', 0)`, readers, listing("far-photo")))
+	peers, urls := make([]*peer, readers), make(map[int]string)
+	for n := range peers {
+		peers[n] = d.connect(0, fmt.Sprint("m", n))
+		result[struct{}](t, peers[n].ask("join", `{"channel":"chat:1","presence":"none"}`))
+	}
+	d.requireTrips("all addresses", 2, 8, func() bool {
+		for _, p := range peers {
+			p.say(`{"type":"file","id":1,"payload":{"channel":"chat:1","id":"far-photo","mid":"far-1"}}`)
+		}
+		ok := true
+		for n, p := range peers {
+			switch f := p.reply(); {
+			case f.Type == "error" && f.get(t, "code") == "unavailable":
+				ok = false
+			case n%2 == 1:
+				require.Equal(t, "not_found", f.get(t, "code"), "the past is hidden from this member")
+			default:
+				urls[n] = result[fileReply](t, f).URL
+			}
+		}
+		return ok
+	})
+	d.requireTrips("all downloads", 3, len(urls)*3/4, func() bool {
+		var (
+			downloads sync.WaitGroup
+			complete  atomic.Int64
+		)
+		for _, url := range urls {
+			downloads.Go(func() {
+				if string(d.gws[0].transfer("GET", url, nil).Body) == "bytes" {
+					complete.Add(1)
+				}
+			})
+		}
+		downloads.Wait()
+		return complete.Load() == readers/2
 	})
 }

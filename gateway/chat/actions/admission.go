@@ -128,8 +128,10 @@ func NeedsAdmission(r *protocol.Request) bool {
 		return CostOfLimit(r.Limit) <= largeRequest
 	case protocol.Unread:
 		return CostOfChannels(len(r.Channels)) <= largeRequest
+	case protocol.Memberships, protocol.Mentions, protocol.File:
+		return true
 	default:
-		return r.Type == protocol.Memberships || r.Type == protocol.Mentions
+		return false
 	}
 }
 

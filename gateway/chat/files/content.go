@@ -181,9 +181,18 @@ func (c *Content) readObject(p []byte) (n int, err error) {
 	return c.object.Read(p)
 }
 
+// A partID names the part n of a file.
+type partID struct {
+	file string
+	n    int
+}
+
 func (c *Content) readPart(p []byte) (int, error) {
 	if len(c.part) == 0 {
-		part, err := c.files.opts.DB.Part(c.ctx, c.file.ID, int(c.offset/postgres.PartBytes))
+		id := partID{c.file.ID, int(c.offset / postgres.PartBytes)}
+		part, err := c.files.parts.Do(c.ctx, id, func(ctx context.Context) ([]byte, error) {
+			return c.files.opts.DB.Part(ctx, id.file, id.n)
+		})
 		if err != nil {
 			return 0, err
 		}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/worker"
@@ -54,6 +55,10 @@ type Files struct {
 	backlog                              *worker.Backlog
 	// checks are those that have begun, at most one for each channel. Only [Files.Run] uses them.
 	checks []*check
+	// The readers of a new photo all come at once, so they share their reads.
+	lookups coalesce.Group[Lookup, listedFile]
+	parts   coalesce.Group[partID, []byte]
+	keys    coalesce.Group[struct{}, []byte]
 }
 
 // New returns the files. It deletes none before [Files.Run].
@@ -174,15 +179,20 @@ type Query struct {
 	HiddenUntil int64
 }
 
+// A Lookup is the part of a [Query] that is the same for all readers. Concurrent queries with equal
+// ones share their reads.
+type Lookup struct{ channel, id, mid string }
+
+// Lookup returns the query's lookup.
+func (q Query) Lookup() Lookup { return Lookup{q.Channel, q.ID, q.MID} }
+
 // Address returns a file with the address of its bytes. The caller has checked the permission.
 // Files stay readable after their rule has lost the setting.
 func (f *Files) Address(ctx context.Context, q Query) (reply protocol.FileReply, _ *protocol.Error) {
 	if f == nil || !f.opts.History.IsKept(q.Channel) {
 		return reply, f.check(q.Channel)
 	}
-	file, refusal := f.find(ctx, q, func(file *postgres.File) bool {
-		return file.Channel == q.Channel && (q.MID != "" || q.Member == "" || q.Member == file.Uploader)
-	})
+	file, refusal := f.find(ctx, q)
 	if refusal != nil {
 		return reply, refusal
 	}
@@ -198,33 +208,54 @@ func InfoOf(file *postgres.File) *protocol.FileInfo {
 	return &protocol.FileInfo{Name: file.Name, Size: file.Size, Type: file.Type}
 }
 
-// Find returns the file of a download, if it may still be served.
+// Find returns the file of a download, if it may still be served. Callers must not modify it.
 func (f *Files) Find(ctx context.Context, t Ticket) (*postgres.File, *protocol.Error) {
-	return f.find(ctx, Query{ID: t.ID, MID: t.MID}, func(*postgres.File) bool { return true })
+	return f.find(ctx, Query{ID: t.ID, MID: t.MID})
 }
 
-// find returns a complete file that isAllowed accepts, and that the query's message lists. All
-// refusals look the same, so that nobody learns whether an ID exists.
-func (f *Files) find(
-	ctx context.Context, q Query, isAllowed func(*postgres.File) bool,
-) (*postgres.File, *protocol.Error) {
-	file, err := f.opts.DB.File(ctx, q.ID)
-	isFound := err == nil && file.Type != "" && isAllowed(file)
-	if isFound && q.MID == "" {
-		isFound = !file.IsDropped
-	} else if isFound {
-		var target history.Target
-		target, err = f.opts.History.FindTarget(ctx, file.Channel, q.MID)
-		isFound = err == nil && target.At > q.HiddenUntil && file.IsListedBy(target.Message)
-	}
+// find returns a complete file that the query's member may have. A query without a channel accepts
+// any. All refusals look the same, so that nobody learns whether an ID exists.
+func (f *Files) find(ctx context.Context, q Query) (*postgres.File, *protocol.Error) {
+	found, err := f.lookups.Do(ctx, q.Lookup(), func(ctx context.Context) (listedFile, error) {
+		return f.lookUp(ctx, q.Lookup())
+	})
 	switch {
-	case isFound:
-		return file, nil
-	case err == nil || errors.Is(err, postgres.ErrUnknown) || errors.Is(err, history.ErrNotFound):
+	case errors.Is(err, postgres.ErrUnknown) || errors.Is(err, history.ErrNotFound):
+		return nil, notFound(q.ID)
+	case err != nil:
+		return nil, f.failed("lookup", err)
+	case q.MID != "" && found.at <= q.HiddenUntil, q.MID == "" && q.Member != "" && q.Member != found.file.Uploader:
 		return nil, notFound(q.ID)
 	default:
-		return nil, f.failed("lookup", err)
+		return found.file, nil
 	}
+}
+
+// A listedFile is a file, and the time of the message that lists it, if one was named.
+type listedFile struct {
+	file *postgres.File
+	at   int64
+}
+
+// lookUp returns [postgres.ErrUnknown] unless the file is complete, and the message lists it.
+func (f *Files) lookUp(ctx context.Context, l Lookup) (none listedFile, _ error) {
+	file, err := f.opts.DB.File(ctx, l.id)
+	switch {
+	case err != nil:
+		return none, err
+	case file.Type == "", l.channel != "" && l.channel != file.Channel, l.mid == "" && file.IsDropped:
+		return none, postgres.ErrUnknown
+	case l.mid == "":
+		return listedFile{file: file}, nil
+	}
+	target, err := f.opts.History.FindTarget(ctx, file.Channel, l.mid)
+	if err != nil {
+		return none, err
+	}
+	if !file.IsListedBy(target.Message) {
+		return none, postgres.ErrUnknown
+	}
+	return listedFile{file, target.At}, nil
 }
 
 func notFound(id string) *protocol.Error {

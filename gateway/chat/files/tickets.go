@@ -48,13 +48,15 @@ func (f *Files) keyOf(ctx context.Context, maxAge time.Duration) ([]byte, error)
 	if key := f.key.Load(); key != nil && now.Sub(key.read) < maxAge {
 		return key.secret, nil
 	}
-	first := make([]byte, sha256.Size)
-	_, _ = rand.Read(first) // never fails
-	secret, err := f.opts.DB.FileKey(ctx, first)
-	if err == nil {
-		f.key.Store(&signingKey{secret, now})
-	}
-	return secret, err
+	return f.keys.Do(ctx, struct{}{}, func(ctx context.Context) ([]byte, error) {
+		first := make([]byte, sha256.Size)
+		_, _ = rand.Read(first) // never fails
+		secret, err := f.opts.DB.FileKey(ctx, first)
+		if err == nil {
+			f.key.Store(&signingKey{secret, now})
+		}
+		return secret, err
+	})
 }
 
 // sign returns a member's address for a ticket. A backend's addresses have a holder for each file,

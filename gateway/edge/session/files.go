@@ -5,6 +5,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 )
 
@@ -35,6 +36,7 @@ func (s *Session) file(r *protocol.Request) *protocol.Error {
 	}
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
 		reply, err := s.server.opts.Files.Address(ctx, query)
+		s.server.opts.Actions.Budget().Spend(s.member, actions.CostOfLimit(1))
 		if err == nil {
 			err = guard()
 		}
@@ -43,5 +45,5 @@ func (s *Session) file(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}
-	return s.inOrder(r, &job{run: run, slow: true, aside: &s.sideQueue, bytes: len(query.ID)})
+	return s.budgeted(r, &job{run: run, slow: true, read: query.Lookup(), bytes: len(query.ID)})
 }
