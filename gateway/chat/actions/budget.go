@@ -3,6 +3,7 @@ package actions
 import (
 	"context"
 	"maps"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -30,6 +31,8 @@ const (
 	heavyPerSecond         = 4 << 20
 	// MaxReadDelay is the longest time that a heavy reader waits for its turn.
 	MaxReadDelay = 5 * time.Second
+	// Refused reads come back about retryEvery apart, but over no more than maxRetrySpread.
+	retryEvery, maxRetrySpread = 10 * time.Millisecond, 20 * time.Second
 )
 
 // A Budget keeps those who read many stored messages from taking the gateway and its database from
@@ -52,6 +55,8 @@ type Budget struct {
 	sweepAt int
 	// next is when the next turn begins.
 	next time.Time
+	// retried is when all refused reads would be done, at one in retryEvery.
+	retried time.Time
 }
 
 type account struct {
@@ -144,6 +149,21 @@ func (b *Budget) Refuse() *protocol.Error {
 	b.actions.opts.OnLimit("storedReads")
 	return protocol.Errorf(protocol.CodeRateLimited, "too many stored messages were requested: try again later").
 		WithRetryAfter(jitter(time.Second))
+}
+
+// Postpone adds a random time to the retry delay of a read that is unavailable. The more reads were
+// refused recently, the longer it can be, so that a crowd does not come back all at once. It
+// returns err, which may be nil.
+func (b *Budget) Postpone(err *protocol.Error) *protocol.Error {
+	if err == nil || err.Code != protocol.CodeUnavailable {
+		return err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	now := time.Now()
+	backlog := min(max(0, b.retried.Sub(now))+retryEvery, maxRetrySpread)
+	b.retried = now.Add(backlog)
+	return err.WithRetryAfter(err.RetryAfterMs + rand.N(backlog).Milliseconds())
 }
 
 // Spend records the cost of a read.

@@ -242,7 +242,7 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		if needsAdmission {
 			var err *protocol.Error
 			if leave, err = s.admitRead(j.read, leave); err != nil {
-				return err
+				return budget.Postpone(err)
 			}
 		}
 		// A removed member could otherwise read later messages with requests that it has queued up.
@@ -258,7 +258,8 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		if budget.IsHeavy(s.member) { // or others would wait for its statements in a shared round trip
 			ctx = fair.Alone(ctx)
 		}
-		return run(ctx)
+		frame, err := run(ctx)
+		return frame, budget.Postpone(err)
 	}
 	return s.inOrder(r, j)
 }

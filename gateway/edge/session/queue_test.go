@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -442,6 +443,29 @@ func TestHeavyReadersTakeTurns(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestARefusedCrowdDoesNotComeBackAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv, _, _ := withFrozenArchive(t)
+		refuse := func(member string) int {
+			conn, _ := piped(t, srv, &srv.webSocket, member)
+			defer conn.Close()
+			const request = `{"type":"unread","id":1,"payload":{"channels":["kept"]}}`
+			require.NoError(t, conn.WriteMessage(websocket.TextMessage, []byte(request)))
+			var refusal struct{ Payload struct{ RetryAfterMs int } }
+			require.NoError(t, conn.ReadJSON(&refusal))
+			return refusal.Payload.RetryAfterMs
+		}
+		var delays []int
+		for n := range 100 {
+			delays = append(delays, refuse(fmt.Sprint("m", n)))
+		}
+		require.GreaterOrEqual(t, slices.Min(delays), 5000)
+		require.InDelta(t, 5600, slices.Max(delays), 400)
+		time.Sleep(time.Second)
+		require.InDelta(t, 5000, refuse("late"), 10, "the backlog is gone")
+	})
 }
 
 // However many connections a member has, it cannot occupy the database with pages that skip events.
