@@ -6,6 +6,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,7 +27,8 @@ func TestUnreadAnswersDelayRequestsBriefly(t *testing.T) {
 	stalled.say(`{"type":"join","id":1,"payload":{"channel":"loud","presence":"none"}}`)
 	stalled.expect("reply")
 	payload := json.RawMessage(`"` + strings.Repeat("x", 8<<10) + `"`)
-	for waiting := 0.0; waiting < queue*5/8; {
+	for waiting, begin := 0.0, time.Now(); waiting < queue*5/8; {
+		require.Less(t, time.Since(begin), patience, "the queue fills")
 		_, err := s.Hub().Publish("loud", "m", payload, hub.PublishOptions{})
 		require.NoError(t, err)
 		_, text := s.get("/metrics")
