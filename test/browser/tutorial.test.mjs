@@ -143,7 +143,8 @@ test('from npm to a message between two browsers', async (t) => {
 });
 
 async function tryOwnDesign(t, variant) {
-  await start('page', `npx vite --port ${ports[5173]}`);
+  // With its cache, Vite only finds the new imports while a page loads, which then has two copies of React until it reloads.
+  await start('page', `npx vite --force --port ${ports[5173]}`);
   const [ann, ben] = [await visit(t, 'ann'), await visit(t, 'ben')];
   const room = (window, name) => window.locator('nav button', { hasText: `chat:${name}` });
   for (const name of ['other', variant]) {
