@@ -40,13 +40,16 @@ func (db *DB) watched(ctx context.Context, fn func() error) error {
 }
 
 // findBlocker describes a session for which this role waits in the schema, or returns nil. It
-// prefers one that does not wait itself. Statements are left out, because they may contain secrets.
+// prefers one that does not wait itself. A gateway's running statement is no obstacle: the database
+// is slow then. Statements are left out, because they may contain secrets.
 func (db *DB) findBlocker(ctx context.Context) (session *string) {
 	const find = `SELECT pid, coalesce(usename, ''), application_name FROM pg_stat_activity WHERE pid IN (
 			SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity
 			WHERE wait_event_type = 'Lock' AND usename = session_user AND datname = current_database() AND pid IN (
 				SELECT pid FROM pg_locks JOIN pg_class c ON c.oid = relation WHERE relnamespace = to_regnamespace($1))
-		) ORDER BY cardinality(pg_blocking_pids(pid)), pid LIMIT 1`
+		) AND (application_name = current_setting('application_name') AND state = 'active'
+			AND wait_event IS DISTINCT FROM 'ClientRead') IS NOT true
+		ORDER BY cardinality(pg_blocking_pids(pid)), pid LIMIT 1`
 	var (
 		pid               int
 		user, application string

@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -220,4 +222,27 @@ func testIndexBuildBlocksNothing(t *testing.T, s *store) {
 	require.Len(t, s.all(t, "c"), 3)
 	other.SQL("COMMIT")
 	eventually(t, s.hasIndex)
+}
+
+func TestASlowWriteIsNoObstacleToEnd(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("waits until a write has timed out")
+	}
+	server := postgrestest.Start(t)
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	server.SQL(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(4); RETURN NULL; END';
+		CREATE TRIGGER slow AFTER INSERT ON starling.messages FOR EACH ROW EXECUTE FUNCTION slow()`)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+	defer cancel()
+	var writers sync.WaitGroup
+	for range 2 {
+		writers.Go(func() {
+			_, err := s.Write(ctx, &postgres.Batch{Messages: []message.Message{nth("c", 1)}})
+			assert.ErrorIs(t, err, postgres.ErrUnavailable)
+			assert.Empty(t, postgres.Obstacle(err))
+		})
+	}
+	writers.Wait()
 }
