@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // publishAll publishes a message many times, and does not wait for the database.
@@ -75,6 +76,54 @@ func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
 			r.gws[0].Stop()
 			require.Equal(t, []string{"t"}, r.db.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1"))
 			require.Equal(t, tt.replies+2, r.number("SELECT count(*) FROM starling.messages WHERE channel LIKE 'chat:%'"))
+		})
+	}
+}
+
+func TestAMemberCannotRunFarAheadOfTheDatabase(t *testing.T) {
+	t.Parallel()
+	payload := `{"notify":["m"` + strings.Repeat(`,"m"`, 49) + `]}`
+	for _, typ := range []string{"publish", "edit"} {
+		t.Run(typ, func(t *testing.T) {
+			t.Parallel()
+			r := startRooms(t, 1, withMentions)
+			r.add("chat:1", "eve", "zoe")
+			r.awaitChanges()
+			tabs := make([]*peer, 10)
+			for i := range tabs {
+				tabs[i] = r.connect(0, "eve")
+				tabs[i].ask("join", `{"channel":"chat:1"}`)
+			}
+			fields := `"type":"chat"`
+			if typ == "edit" {
+				own := tabs[0].ask("publish", `{"channel":"chat:1","type":"chat","payload":1}`)
+				fields = fmt.Sprintf(`"mid":%q`, own.get(t, "mid"))
+			}
+			flood := func() (refused []frame) {
+				for _, tab := range tabs {
+					for range 3 {
+						tab.request(typ, `"channel":"chat:1",%s,"payload":%s`, fields, payload)
+					}
+				}
+				for _, tab := range tabs {
+					refused = append(refused, tab.answers(3)...)
+				}
+				return refused
+			}
+			zoe := r.connect(0, "zoe")
+			zoe.ask("join", `{"channel":"chat:1"}`)
+
+			lock := postgrestest.Connect(t, r.db.URL())
+			lock.SQL("BEGIN; LOCK starling.messages IN EXCLUSIVE MODE")
+			var refused []frame
+			eventually(t, func() bool { refused = flood(); return len(refused) > 0 }, "Eve is slowed down")
+			require.Equal(t, "rate_limited", refused[0].get(t, "code"))
+			hello := zoe.ask("publish", `{"channel":"chat:1","type":"chat","payload":%s}`, payload)
+			require.Equal(t, "reply", hello.Type, "the others chat on")
+
+			lock.SQL("COMMIT")
+			r.awaitRow(hello.get(t, "mid").(string))
+			eventually(t, func() bool { return len(flood()) == 0 }, "Eve may use what the database can store")
 		})
 	}
 }

@@ -84,7 +84,7 @@ func (l *Keyed[K]) TakeN(key K, n int, now time.Time) (wait time.Duration) {
 	if l == nil {
 		return 0
 	}
-	s := &l.shards[maphash.Comparable(l.seed, key)%shardCount]
+	s := l.shardOf(key)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forgetIdle(now, l.refill)
@@ -101,6 +101,23 @@ func (l *Keyed[K]) TakeN(key K, n int, now time.Time) (wait time.Duration) {
 	}
 	missing := float64(n) - e.limiter.TokensAt(now)
 	return time.Duration(missing/float64(l.opts.PerSecond)*float64(time.Second)) + 1 // rounded up
+}
+
+// Forget makes a key's whole burst available again.
+func (l *Keyed[K]) Forget(key K) {
+	if l == nil {
+		return
+	}
+	s := l.shardOf(key)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if element := s.entries[key]; element != nil {
+		s.forget(element)
+	}
+}
+
+func (l *Keyed[K]) shardOf(key K) *shard[K] {
+	return &l.shards[maphash.Comparable(l.seed, key)%shardCount]
 }
 
 // Len returns the number of remembered keys.
@@ -126,7 +143,7 @@ func (l *Keyed[K]) use(s *shard[K], key K) *entry[K] {
 		return element.Value.(*entry[K])
 	}
 	if len(s.entries) >= (max(1, l.opts.MaxKeys)+shardCount-1)/shardCount {
-		s.forgetOldest()
+		s.forget(s.recent.Back())
 		if l.opts.OnEvict != nil {
 			l.opts.OnEvict()
 		}
@@ -144,12 +161,12 @@ func (s *shard[K]) forgetIdle(now time.Time, refill time.Duration) {
 		if oldest == nil || now.Sub(oldest.Value.(*entry[K]).used) < refill {
 			return
 		}
-		s.forgetOldest()
+		s.forget(oldest)
 	}
 }
 
-func (s *shard[K]) forgetOldest() {
-	delete(s.entries, s.recent.Remove(s.recent.Back()).(*entry[K]).key)
+func (s *shard[K]) forget(element *list.Element) {
+	delete(s.entries, s.recent.Remove(element).(*entry[K]).key)
 }
 
 // A Bucket is a leaky bucket. It takes 16 bytes, a fifth of a rate.Limiter, because every

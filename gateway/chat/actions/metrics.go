@@ -29,7 +29,7 @@ func newMetrics(r prometheus.Registerer) metrics {
 		paused: counter("publishers_paused_seconds_total",
 			"Time that publishers were paused because this gateway's clients could not keep up."),
 		paced: counter("publishers_paced_seconds_total",
-			"Time that publishers were paused because they sent faster than clients can read."),
+			"Time that publishers were paused because they sent faster than clients read, or the database stores."),
 		readsDelayed: counter("reads_delayed_seconds_total",
 			"Time that requests for stored messages waited because much was being read."),
 	}

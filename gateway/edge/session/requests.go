@@ -300,6 +300,9 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	if err := s.client.CheckPublish(&m); err != nil {
 		return err
 	}
+	if err := s.client.PacePublish(&m); err != nil {
+		return err
+	}
 	replyLater := r.ID != "" && r.Signal == nil && s.server.opts.Actions.HasHistory(r.Channel)
 	if replyLater {
 		s.expectAnswers()
@@ -335,6 +338,9 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if err := s.client.CheckChange(change); err != nil {
+		return err
+	}
+	if err := s.client.PaceChange(change); err != nil {
 		return err
 	}
 	id, request := r.ID, r.Type // capturing r would keep the frame

@@ -115,6 +115,9 @@ func (s *Session) Publish(m actions.Message, except protocol.Except) *protocol.E
 	if err := s.client.CheckPublish(&m); err != nil {
 		return err
 	}
+	if err := s.client.PacePublish(&m); err != nil {
+		return err
+	}
 	if !s.backToBack {
 		s.server.opts.Pool.Cork()
 		defer s.server.opts.Pool.Uncork()

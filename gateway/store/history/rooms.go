@@ -55,6 +55,9 @@ func (h *History) Hints(channel string) message.Hints {
 	return message.Hints{}
 }
 
+// HasBacklog is [log.Log.HasBacklog].
+func (h *History) HasBacklog(rows int) bool { return h.log.HasBacklog(rows) }
+
 // AllHints returns those that any rule asks for. h may be nil.
 func (h *History) AllHints() (all message.Hints) {
 	for i := 0; h != nil && i < len(h.cfg.Rules); i++ {

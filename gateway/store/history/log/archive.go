@@ -73,6 +73,9 @@ func (e *entry) isKept() bool { return e.channel.rule.Keep > 0 && !e.piece }
 // isWaiting reports whether an entry still has to be written to the archive.
 func (e *entry) isWaiting() bool { return e.isKept() && e.number > e.origin.archive.has }
 
+// rows estimates what writing an entry costs.
+func (e *entry) rows() int { return e.channel.rule.Hints.Rows(e.record, e.replacesHints) }
+
 // belongsInBatch reports whether a batch that has o's log up to a number must write an entry.
 func (e *entry) belongsInBatch(o *gateway, last uint64) bool {
 	return e.origin == o && e.number <= last && e.isWaiting()
@@ -138,6 +141,27 @@ func (l *Log) OwnProgress() (number uint64, isWaiting bool) {
 	return l.self.archive.has, l.self.archive.kept > l.self.archive.has
 }
 
+// HasBacklog reports whether this gateway's entries that the archive lacks cost more than some rows.
+func (l *Log) HasBacklog(rows int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o := l.self
+	for _, x := range o.log[o.after(o.archive.has):] {
+		if rows < 0 || x.number > o.archive.kept {
+			break
+		}
+		if x.entry != nil && x.isKept() {
+			rows -= x.rows()
+		}
+	}
+	for _, e := range l.changes.replaced {
+		if rows >= 0 && e.belongsInBatch(o, o.has) {
+			rows -= e.rows()
+		}
+	}
+	return rows < 0
+}
+
 // unarchived returns a batch with the entries of each log up to a number.
 func (l *Log) unarchived(repeatFrom time.Time, rows int, upTo func(*gateway) uint64) (b Batch) {
 	l.mu.Lock()
@@ -151,7 +175,7 @@ func (l *Log) unarchived(repeatFrom time.Time, rows int, upTo func(*gateway) uin
 				break
 			}
 			b.Messages = append(b.Messages, e.stored())
-			b.Rows += e.channel.rule.Hints.Rows(e.record, e.replacesHints)
+			b.Rows += e.rows()
 		}
 		p := l.progress(o, last)
 		if o.state == complete {
