@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
 import { badge, connections, emitted, hasValue, useApp } from './lib/elements-site.mjs';
 import { PHONE, ROOT } from './lib/ui-site.mjs';
-import { audit, button, field, gone, message, say } from './lib/ui-steps.mjs';
+import { audit, button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
 
 const app = useApp();
 const CHAT = '<starling-chat token-url="/token"></starling-chat>';
@@ -96,6 +96,31 @@ test('a window that stays visible notices a sign-out when it gets the focus', as
   await page.evaluate('dispatchEvent(new Event("focus"))');
   await signedOut(page);
 });
+
+for (const who of ['the chat', 'the member']) {
+  test(`after a brief 401, the room that ${who} had opened returns, but not for another member`, async () => {
+    const [{ member, channel }, cy] = [await app.member('First'), await app.member('Public')];
+    const second = await app.site.room('Second', member);
+    await app.site.say(second, 'ben', 'In the second');
+    const page = await app.open(member, CHAT);
+    await message(page, 'In the second').waitFor();
+    if (who === 'the member') await entry(page, /First/).click();
+    await draft(page);
+    async function interrupt(next) {
+      await page.context().clearCookies();
+      await app.call(page, 'signIn');
+      await signedOut(page);
+      assert.equal(await page.locator('starling-chat').evaluate(({ place }) => place), undefined);
+      await app.site.say(who === 'the member' ? second : channel, 'ben', 'Meanwhile');
+      await app.site.signIn(page, next);
+      await app.call(page, 'signIn');
+    }
+    await interrupt(member);
+    await hasValue(field(page), 'Secret draft');
+    await interrupt(cy.member);
+    await message(page, 'Public').waitFor();
+  });
+}
 
 test('a page that signs out while it loads shows that', async () => {
   const { member } = await app.member();

@@ -139,28 +139,37 @@ test('a duplicated tab does not send a message again, although gateways have for
   assert.doesNotMatch(await other.evaluate(() => JSON.stringify(localStorage)), /Only once/);
 });
 
-/** Shows a member's own messages, and cuts the line until `up` is called. With `inThread`, they are replies. */
-async function regretting(kind, { inThread = false } = {}) {
+/** Opens an element whose line is cut from `down` until `up`. */
+async function interruptible(kind) {
   const { member, channel, mid } = await app.member();
-  const mids = [];
-  for (const text of ['One', 'Oops', 'Three']) mids.push(await app.site.say(channel, member, text, inThread && { about: mid }));
   let sockets = [];
   const route = (socket) => (sockets ? sockets.push(socket) && socket.connectToServer() : socket.close());
   const prepare = (page) => Promise.all([page.routeWebSocket(/ws/, route), page.clock.install()]);
   const page = await app.open(member, element(kind, channel), { prepare });
-  if (kind === 'popup') await button(page, 'Open the chat').click();
-  if (inThread) await button(page, '3 replies').click();
-  await message(page, 'Oops').waitFor();
-  const open = sockets;
-  sockets = undefined;
-  for (const socket of open) await socket.close();
-  await act(message(page, 'Oops'), 'Delete');
-  await button(page.locator('.st-confirm'), 'Delete').click();
-  await gone(message(page, 'Oops'));
+  async function down() {
+    const open = sockets;
+    sockets = undefined;
+    for (const socket of open) await socket.close();
+  }
   async function up() {
     sockets = [];
     await page.evaluate('dispatchEvent(new Event("online"))');
   }
+  return { page, member, channel, mid, down, up };
+}
+
+/** Shows a member's own messages, and cuts the line until `up` is called. With `inThread`, they are replies. */
+async function regretting(kind, { inThread = false } = {}) {
+  const { page, member, channel, mid, down, up } = await interruptible(kind);
+  const mids = [];
+  for (const text of ['One', 'Oops', 'Three']) mids.push(await app.site.say(channel, member, text, inThread && { about: mid }));
+  if (kind === 'popup') await button(page, 'Open the chat').click();
+  if (inThread) await button(page, '3 replies').click();
+  await message(page, 'Oops').waitFor();
+  await down();
+  await act(message(page, 'Oops'), 'Delete');
+  await button(page.locator('.st-confirm'), 'Delete').click();
+  await gone(message(page, 'Oops'));
   const isDeleted = async () => (await app.site.backend.history(channel)).messages.every((one) => one.mid !== mids[1]);
   return { page, member, channel, mids, up, isDeleted };
 }
@@ -209,4 +218,47 @@ test('a member who was removed meanwhile learns that their deletion has failed',
   await page.getByText('Not deleted: You may not do this here.').waitFor();
   await button(page, 'Close').click();
   await gone(page.getByText('Not deleted'));
+});
+
+for (const [name, interrupt] of Object.entries({
+  'a reload': (page) => page.reload(),
+  'minutes offline': (page) => page.clock.fastForward(300_000),
+})) {
+  test(`a reaction that is taken back offline goes after ${name}`, async () => {
+    const { page, member, channel, mid, down, up } = await interruptible('room');
+    await app.site.backend.publish(channel, { type: 'reaction', from: member, about: mid, payload: { text: '🎉' } });
+    await button(page, '🎉 1').waitFor();
+    await down();
+    await button(page, '🎉 1').click();
+    await gone(button(page, '🎉 1'));
+    assert.equal(await wouldAsk(page), false);
+    await interrupt(page);
+    await field(page).waitFor();
+    await up();
+    const history = async () => (await app.site.backend.history(channel)).messages;
+    await until(history, (all) => all.every(({ type }) => type !== 'reaction'), 'the reaction');
+    await message(page, 'Welcome').waitFor();
+    await gone(button(page, '🎉 1'));
+    await until(() => stored(page), (all) => all.includes('"changes\\":[]'), 'the storage');
+  });
+}
+
+test("frames of one origin keep each other's drafts, and bring back none that was sent", async () => {
+  const { member, channel } = await app.member();
+  const head = '<meta name="no-policy">';
+  const frame = app.add(element('room', await app.site.room('Framed', member)), { head });
+  const page = await app.open(member, `${element('room', channel)}<iframe src="${frame}" height="500"></iframe>`, { head });
+  const inner = page.frameLocator('iframe');
+  await field(inner).waitFor();
+  await field(page).fill('Outer');
+  await field(inner).fill('Inner');
+  await page.reload();
+  await hasValue(field(page), 'Outer');
+  await hasValue(field(inner), 'Inner');
+  await field(page).press('Enter');
+  await page.locator('.st-message[data-own=true][data-status=sent]').waitFor();
+  await field(inner).fill('Inner, later');
+  await page.reload();
+  await hasValue(field(inner), 'Inner, later');
+  await hasValue(field(page), '');
 });

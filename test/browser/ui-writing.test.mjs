@@ -156,6 +156,44 @@ test('an unfinished edit survives another room, scrolling and a reload, but not 
   assert.doesNotMatch(await storage(page) + await page.content(), /private/i);
 });
 
+test('what is typed or attached before a slow first token is added to the stored draft', async () => {
+  const [page, channel] = await open('room');
+  await joined(page);
+  await attach(page, 'early.txt');
+  await finish(page, 'early.txt');
+  await field(page).fill('A long draft');
+  const asked = new Promise((resolve) => page.route('**/token', resolve, { times: 1 }));
+  await page.reload();
+  const route = await asked;
+  await field(page).fill('PS');
+  await attach(page, 'late.txt');
+  await route.continue();
+  await joined(page);
+  await finish(page, 'late.txt');
+  await field(page).pressSequentially(': more');
+  await field(page).press('Enter');
+  const [{ text, files }] = await payloads(channel, 1);
+  assert.deepEqual([text, files.map(({ id }) => id)], ['A long draft\nPS: more', ['early.txt', 'late.txt']]);
+});
+
+test('a chat stays in its room when a client that had given up connects as the same member', async () => {
+  const [latest] = [await site.room('Latest', 'kim'), await site.room('Chosen', 'kim')];
+  await site.say(latest, 'ben', 'News');
+  const page = await site.open('kim', 'chat');
+  await entry(page, /Chosen/).click();
+  await field(page).fill('Unfinished');
+  await joined(page);
+  await site.backend.disconnect('kim');
+  await button(page.locator('.starling-composer'), 'Try again').click();
+  await until(() => field(page).inputValue(), (text) => text === 'Unfinished', 'the draft');
+
+  await site.backend.disconnect('kim');
+  await site.backend.setMembership(latest, 'lou', {});
+  await site.signIn(page, 'lou');
+  await button(page.locator('.starling-composer'), 'Try again').click();
+  await message(page, 'News').waitFor();
+});
+
 test('two clients of a page keep their own drafts, and a new client gets nothing of the previous one', async () => {
   const channel = await site.room('Shared', 'hal', 'ida', 'joe');
   const prepare = (page) => page.exposeFunction('tokenOf', (sub) => signToken(process.env.TOKEN_SECRET, { sub }));

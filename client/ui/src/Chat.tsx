@@ -1,3 +1,4 @@
+import { useStarling } from "@starling/client/react";
 import { forwardRef, type ReactNode, type RefObject, useRef, useState } from "react";
 import { Mentions } from "./found/Mentions.js";
 import { Search } from "./found/Search.js";
@@ -12,7 +13,7 @@ import { Root } from "./Root.js";
 import { useLabels, useLayout, useOptions } from "./state/context.js";
 import { attempt } from "./state/guard.js";
 import { useOffers } from "./state/offers.js";
-import { useSignOut } from "./state/current.js";
+import { useMemberGone } from "./state/connection.js";
 import { useRooms, useTotal } from "./state/rooms.js";
 
 interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
@@ -60,7 +61,7 @@ function Panes(props: OwnProps) {
   const hasMentions = useOffers("mentions");
   const [wantsMentions, setWantsMentions] = useState<boolean>();
   const showsMentions = hasMentions && Boolean(wantsMentions);
-  useSignOut(() => {
+  useMemberGone(useStarling(), () => {
     setChosen(undefined);
     setWantsMentions(undefined);
   });

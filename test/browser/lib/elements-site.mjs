@@ -56,7 +56,7 @@ class App {
     const policy = `default-src 'none'; script-src 'self' ${gateway}; img-src ${gateway}; `
       + `connect-src 'self' ${gateway} ${gateway.replace('http', 'ws')}; require-trusted-types-for 'script'`;
     const html = `<!doctype html><html lang="${lang}"><head><meta charset="utf-8"><title>App</title>
-      <meta name="viewport" content="width=device-width">${head}<script type="module" src="${script}"></script>
+      <meta name="viewport" content="width=device-width">${head}<script type="module" async src="${script}"></script>
       </head><body><main><h1>App</h1>${body}</main></body></html>`;
     return `/pages/${this.#pages.push({ html, policy: head ? '' : policy }) - 1}`;
   }

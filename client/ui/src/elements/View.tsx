@@ -10,6 +10,7 @@ import { Placeholder } from "../parts/Placeholder.js";
 import { usePageScheme } from "../parts/scheme.js";
 import { Frame, Loading } from "../popup/Frame.js";
 import { Badge, Counter } from "../rooms/Badge.js";
+import { useMemberGone } from "../state/connection.js";
 import { useLabels, useLayout, useOptions } from "../state/context.js";
 import { useLoaded } from "../state/loaded.js";
 import { OptionsProvider } from "../state/provider.js";
@@ -50,7 +51,7 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
   // Only the chat's file knows the messages, which can also fail after a popup is closed.
   const failures = host.kind === "popup" && (hadUnsent || chatFile) ? { channel, onChange: setFailed } : undefined;
   // The app's own client can get another member.
-  useEffect(() => client?.on("reset", () => (host.place = undefined)), [client]);
+  useMemberGone(client, () => (host.place = undefined));
 
   function onCount(next: Counts) {
     setCounts(next);

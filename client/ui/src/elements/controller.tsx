@@ -31,6 +31,8 @@ export class Controller implements Host {
   #client: Starling | null = null;
   /** It takes precedence over the properties of a place, until one of those is set. */
   #chosen: Place | null | undefined;
+  /** What was open when a member went. It returns with their client, unless the page has set a place since. */
+  #left: { client: Starling; place: Place | null | undefined } | undefined;
 
   constructor(element: HTMLElement, kind: Kind, page: Page) {
     [this.element, this.kind, this.#page] = [element, kind, page];
@@ -48,6 +50,7 @@ export class Controller implements Host {
 
   set place(place: Place | null | undefined) {
     this.#chosen = place;
+    this.#left = undefined;
     this.#page.updateSoon();
   }
 
@@ -56,7 +59,7 @@ export class Controller implements Host {
     // A popup opens at the latest messages again.
     if (name === "open" && this.own.open && !value) this.#chosen &&= { channel: this.#chosen.channel };
     const closesRoom = name === "channel" && this.own.channel && !value;
-    if (/^(channel|message|thread|reply)$/.test(name)) this.#chosen = closesRoom ? null : undefined;
+    if (/^(channel|message|thread|reply)$/.test(name)) this.place = closesRoom ? null : undefined;
     if (value === undefined) delete this.own[name];
     else Reflect.set(this.own, name, value);
     this.#page.updateSoon();
@@ -86,7 +89,8 @@ export class Controller implements Host {
   render(): void {
     const client = this.#page.clientOf(this);
     if (client !== undefined && client !== this.#client) {
-      if (this.#client) this.#forget();
+      if (this.#client) this.#forget(this.#client);
+      if (client === this.#left?.client) this.place = this.#left.place;
       this.#client = client;
     }
     const { url, tokenUrl, getToken, client: _, channel, message, thread, reply, open, ...options } = this.#options;
@@ -94,9 +98,12 @@ export class Controller implements Host {
   }
 
   /** Removes what the previous member has left on the screen. */
-  #forget(): void {
+  #forget(client: Starling): void {
+    const channel = this.shownChannel;
+    const place = this.place === undefined && channel ? { channel } : this.#chosen;
     this.#root?.render(null);
     this.place = undefined;
+    this.#left = { client, place };
     this.emit("starling-unread", { unread: 0, mentions: 0 });
   }
 

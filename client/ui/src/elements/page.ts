@@ -61,7 +61,6 @@ export class Page {
   #watching: AbortController | undefined;
   #tabs: BroadcastChannel | undefined;
   #planned: { at: number; timer: Timer } | undefined;
-  #startTimer: Timer | undefined;
   #restTimer: Timer | undefined;
   #removalTimer: Timer | undefined;
   #isDue = false;
@@ -178,8 +177,8 @@ export class Page {
 
   async #ask(): Promise<void> {
     const { url } = this.configuration;
+    if (isPageLoading()) return; // It stays planned.
     this.#cancelCheck();
-    if (isPageLoading()) return this.check();
     if (this.#first("client")) return;
     try {
       if (!url) throw new Error("no gateway: call configure({ url })");
@@ -202,11 +201,7 @@ export class Page {
   }
 
   #render(): void {
-    clearTimeout(this.#startTimer);
-    if (isPageLoading()) {
-      this.#startTimer = setTimeout(() => this.#render(), GATHER_MS);
-      return;
-    }
+    if (isPageLoading()) return;
     for (const host of this.#hosts.keys()) host.render();
     // This also ends a connection that late work, such as an upload, has made.
     if (this.#hosts.size === 0) this.#restSoon();
@@ -224,6 +219,14 @@ export class Page {
     onNavigation(() => this.check(), this.#watching.signal);
     this.#tabs = new BroadcastChannel("starling");
     this.#tabs.onmessage = ({ data }) => (data === "sign-out" ? void this.#signOutHere() : this.check());
+    if (isPageLoading()) void this.#startAfterLoading();
+  }
+
+  /** Does what has waited for the page's own scripts. */
+  async #startAfterLoading(): Promise<void> {
+    while (isPageLoading()) await new Promise((resume) => setTimeout(resume, GATHER_MS));
+    this.#render();
+    if (this.#planned) await this.#ask();
   }
 
   #restSoon(): void {

@@ -99,7 +99,7 @@ export const Message = memo(function Message(props: Props) {
       {note && <div className="st-note" role="status">{note}</div>}
       {(item.counts || hasMentions) && (
         <div className="st-below">
-          {reactions && !item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} row={row} />}
+          {reactions && !item.deleted && <Reactions {...{ channel, item, writer, mayReact, row }} />}
           {(replies > 0 || hasMentions) && (
             <PlaceLink className="st-button st-quiet" to={thread}>
               <Icon name="reply" /><span>{replies > 0 ? labels.replies(replies) : labels.thread}</span>
@@ -109,7 +109,7 @@ export const Message = memo(function Message(props: Props) {
         </div>
       )}
       {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
-        <Toolbar item={item} writer={writer} mayReact={mayReact} row={row}>
+        <Toolbar {...{ channel, item, writer, mayReact, row }}>
           {threads && mayAnswer && !place.thread && (
             <PlaceLink
               className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}

@@ -5,7 +5,10 @@ import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
 import { useCrowd } from "../state/crowd.js";
+import { useSession } from "../state/current.js";
 import { useAuthors, useNames } from "../state/people.js";
+import type { Session } from "../state/session.js";
+import { track } from "../writing/changes.js";
 import { EmojiPicker } from "../writing/EmojiPicker.js";
 import type { Writer } from "../writing/sending.js";
 import { isReaction, tally } from "./tally.js";
@@ -13,6 +16,7 @@ import { isReaction, tally } from "./tally.js";
 const FAVORITES = ["👍", "❤️", "😄", "🎉", "👀", "🙏"];
 
 interface Props {
+  channel: string;
   item: ChatMessage;
   writer: Writer;
   mayReact: boolean;
@@ -21,11 +25,15 @@ interface Props {
 }
 
 /** Adds this person's reaction to a message, or takes it back. */
-function toggle({ item, writer }: Props, emoji: string) {
+function toggle(session: Session, { channel, item, writer }: Props, emoji: string) {
   const own = item.related.filter((event) => event.own && isReaction(event) && textOf(event) === emoji);
   if (own.length === 0) writer.send("reaction", { text: emoji }, { about: item.mid });
-  // If that fails, the reaction is shown again.
-  for (const reaction of own) writer.delete(reaction).catch(() => {});
+  for (const reaction of own) {
+    const [{ mid }, request] = [reaction, writer.delete(reaction)];
+    // If that is refused, the reaction is shown again.
+    if (mid) track(session, { channel, mid, isReaction: true }, request);
+    else request.catch(() => {});
+  }
 }
 
 /** A page has only a message's latest events. This adds the earlier reactions while it is in view. */
@@ -43,13 +51,13 @@ function useEarlierReactions({ item, writer, row }: Props): void {
 
 export function Reactions(props: Props) {
   useEarlierReactions(props);
-  const [authorOf, crowdOf, namesOf] = [useAuthors(), useCrowd(), useNames()];
+  const [session, authorOf, crowdOf, namesOf] = [useSession(), useAuthors(), useCrowd(), useNames()];
   const kinds = useMemo(() => tally(props.item.related), [props.item.related]);
   return kinds.map(([emoji, same]) => (
     <button
       key={emoji} type="button" className="st-button st-reaction" aria-pressed={same.some(({ own }) => own)}
       disabled={!props.mayReact} title={namesOf(crowdOf(same, ({ from, info }) => authorOf(from, info)))}
-      part="reaction" onClick={() => toggle(props, emoji)}
+      part="reaction" onClick={() => toggle(session, props, emoji)}
     >
       {`${emoji} ${same.length}`}
     </button>
@@ -59,7 +67,7 @@ export function Reactions(props: Props) {
 /** A message's buttons. While the first one is open, emojis take the place of the others. */
 export function Toolbar({ children, ...props }: Props & { children: ReactNode }) {
   const { row } = props;
-  const labels = useLabels();
+  const [session, labels] = [useSession(), useLabels()];
   const [isOpen, setOpen] = useState(false);
   const [anchor, setAnchor] = useState<DOMRect>();
 
@@ -70,7 +78,7 @@ export function Toolbar({ children, ...props }: Props & { children: ReactNode })
   }
 
   function pick(emoji: string) {
-    toggle(props, emoji);
+    toggle(session, props, emoji);
     close();
   }
 

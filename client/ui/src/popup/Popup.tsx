@@ -1,10 +1,12 @@
+import { useStarling } from "@starling/client/react";
 import { type ForwardedRef, forwardRef, useState } from "react";
 import type { ChatOptions, StyleProps } from "../options.js";
 import { UnreadBadge } from "../rooms/UnreadBadge.js";
+import { useMemberGone } from "../state/connection.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useLoaded } from "../state/loaded.js";
-import { useHasFailed, useSignOut } from "../state/current.js";
+import { useHasFailed } from "../state/current.js";
 import { ChatProvider } from "../state/provider.js";
 import { Frame, Loading } from "./Frame.js";
 
@@ -33,7 +35,7 @@ function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: Fo
   const { report } = useOptions();
   const [chosen, setChosen] = useState(false);
   const hasFailed = useHasFailed(channel);
-  useSignOut(() => setChosen(false));
+  useMemberGone(useStarling(), () => setChosen(false));
 
   function toggle(isOpen: boolean) {
     setChosen(isOpen);

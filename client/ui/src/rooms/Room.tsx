@@ -1,4 +1,5 @@
 import type { InboxEntry } from "@starling/client";
+import { useStarling } from "@starling/client/react";
 import { forwardRef, useEffect, useMemo, useRef, useState } from "react";
 import { NOTICES } from "../check.js";
 import { placeOfFound } from "../found/FoundList.js";
@@ -9,6 +10,7 @@ import type { ChatOptions, Place, StyleProps } from "../options.js";
 import { Part } from "../parts/Boundary.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
+import { useMemberGone } from "../state/connection.js";
 import {
   MembersContext, MentionedContext, NavigateContext, useLabels, useOptions, useShallow, useStable,
 } from "../state/context.js";
@@ -56,7 +58,7 @@ function Navigation({ given, onNavigate, onBack, autoFocus }: OwnProps & { given
   const [chosen, setChosen] = useState<{ after: Place; place: Place }>();
   const navigate = useStable((place: Place) => (
     onNavigate ? attempt(report, "onNavigate", () => onNavigate(place)) : setChosen({ after: given, place })));
-  useSignOut(() => setChosen(undefined));
+  useMemberGone(useStarling(), () => setChosen(undefined));
   const back = onBack && (() => attempt(report, "onBack", onBack));
   const asked = chosen?.after === given ? chosen.place : given;
   // It does not navigate, because the browser's Back button would then return to the same link.

@@ -4,6 +4,7 @@
 import type { Starling } from "@starling/client";
 import { type Outbox, type OutboxItem, outboxOf } from "@starling/client/sharing";
 import type { ChatMessage, Place, SentMessage } from "../options.js";
+import { joinDrafts } from "../writing/drafts.js";
 import type { Participants } from "./participants.js";
 import { createStore, enlist } from "./store.js";
 import { type Change, type Draft, earlierWork, interrupted, keepWork, saveWork, type Unlisted } from "./work.js";
@@ -110,7 +111,7 @@ export class Session {
     if (own) this.aside.set([]);
     this.#dropAside();
     const { drafts = [], changes = [], unlisted = [] } = own || earlierWork(member);
-    this.drafts.set([...drafts, ...this.drafts.get()]);
+    this.drafts.set(joinDrafts(drafts, this.drafts.get()));
     this.changes.set([...changes.map(interrupted), ...this.changes.get()]);
     this.unlisted.set([...unlisted, ...this.unlisted.get()]);
     this.me.set(member);

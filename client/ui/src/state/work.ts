@@ -48,6 +48,8 @@ export interface Change {
   about?: string;
   /** The payload of an edit. A deletion has none. */
   content?: Content;
+  /** Whether it takes back a reaction. Nothing shows its failure, so it is repeated or forgotten. */
+  isReaction?: boolean;
   /** When it was made. */
   ts?: number;
   error?: Failure;
@@ -83,6 +85,8 @@ interface Session {
 const kept = new Set<Session>();
 /** The work that waits for its member. A second client of the page may learn its member later. */
 let waiting: Map<string, Work> | undefined;
+/** What this page has read or stored last. Frames of one origin share the storage, and each stores only its changes. */
+let known = new Map<string, Work>();
 /** What the storage had when the browser began to keep this page for the Back button. */
 let left: string | undefined;
 
@@ -100,6 +104,11 @@ function read(): string | undefined {
 function load(): Map<string, Work> {
   globalThis.addEventListener?.("pagehide", noteLeaving);
   globalThis.addEventListener?.("pageshow", catchUp);
+  known = parse();
+  return new Map(known);
+}
+
+function parse(): Map<string, Work> {
   try {
     // Earlier versions stored the lists of one member.
     const { member, lists, members = [[member, lists]] } = JSON.parse(read() ?? "{}") as {
@@ -137,14 +146,32 @@ function adopt<T>(store: Store<readonly T[]>, stored: readonly T[] = [], revive 
   store.set(stored.map((entry) => own.get(JSON.stringify(entry)) ?? revive(entry)));
 }
 
+/** Applies to a stored list what has changed from `before` to `own`. */
+function merge<T>(stored: readonly T[] = [], before: readonly T[] = [], own: readonly T[] = []): T[] {
+  const byJson = (list: readonly T[]) => new Map(list.map((entry) => [JSON.stringify(entry), entry]));
+  const [merged, old, now] = [byJson(stored), byJson(before), byJson(own)];
+  for (const json of old.keys()) if (!now.has(json)) merged.delete(json);
+  for (const [json, entry] of now) if (!old.has(json)) merged.set(json, entry);
+  return [...merged.values()];
+}
+
 export function saveWork(): void {
   waiting ??= load();
-  const members = [...kept].flatMap((session) => (session.me.get() ? [[session.me.get(), workOf(session)]] : []));
+  const own = new Map([...kept].filter(({ me }) => me.get()).map((session) => [session.me.get(), workOf(session)]));
+  const [stored, before] = [parse(), known];
+  const members = [...own].map(([member, { drafts, changes, unlisted }]) => {
+    const [theirs, old] = [stored.get(member), before.get(member)];
+    return [member, {
+      drafts: merge(theirs?.drafts, old?.drafts, drafts), changes: merge(theirs?.changes, old?.changes, changes),
+      unlisted: merge(theirs?.unlisted, old?.unlisted, unlisted),
+    }];
+  });
   try {
     sessionStorage.removeItem(NAME); // If the storage is full, an older state would be wrong.
     if (members.length > 0) sessionStorage.setItem(NAME, JSON.stringify({ members }));
+    known = own;
   } catch {
-    // It is blocked or full, so nothing survives a reload.
+    known = new Map(); // It is blocked or full, so nothing survives a reload.
   }
 }
 

@@ -21,6 +21,18 @@ export function updateDraft({ drafts }: Session, slot: Slot, change: Partial<Dra
   drafts.set([...drafts.get().filter((other) => !isSame(other, slot)), ...isKept ? [draft] : []]);
 }
 
+/** Adds to the stored drafts what was written before their member was known. */
+export function joinDrafts(stored: readonly Draft[], added: readonly Draft[]): Draft[] {
+  function join(draft: Draft): Draft {
+    const { text, people, uploads } = draftIn(stored, draft) ?? EMPTY;
+    return {
+      ...draft, text: [text, draft.text].filter(Boolean).join("\n"), people: [...people, ...draft.people],
+      uploads: [...uploads, ...draft.uploads],
+    };
+  }
+  return [...stored.filter((draft) => !draftIn(added, draft)), ...added.map(join)];
+}
+
 export function removeDraft({ drafts }: Session, slot: Slot): void {
   drafts.set(drafts.get().filter((other) => !isSame(other, slot)));
 }

@@ -10,7 +10,7 @@ const PATIENCE_MS = 2_000;
 function atRiskFrom({ client, drafts, unsent, changes }: Session): number {
   if (drafts.get().some(({ uploads }) => uploads.some(({ cancel }) => cancel))) return 0;
   const messages = unsent.get().filter(({ type, status }) => type === "message" && status === "sending");
-  const waiting = [...messages, ...changes.get().filter(({ error }) => !error)];
+  const waiting = [...messages, ...changes.get().filter(({ error, isReaction }) => !error && !isReaction)];
   const patienceMs = client.status.phase === "online" ? PATIENCE_MS : 0;
   return Math.min(...waiting.map(({ ts = 0 }) => ts + patienceMs));
 }

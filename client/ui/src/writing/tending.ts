@@ -1,6 +1,7 @@
 // What the outbox's messages need from the components, whether or not any of them is on the page.
 
 import type { Session } from "../state/session.js";
+import { forget, track } from "./changes.js";
 import { askBeforeLeaving } from "./leaving.js";
 import { afterLoading } from "./notifying.js";
 import { forgetListed, renewing } from "./renewing.js";
@@ -15,7 +16,17 @@ export function tendMessages(session: Session): void {
     if (refused && providers.get().length > 0) outbox.discard(refused);
     else resumeReply(session);
   });
+  session.changes.subscribe(() => resumeTakingBack(session));
   askBeforeLeaving(session);
+}
+
+/** Taking a reaction back waits as long as adding one, also through a reload. Each step leads here again. */
+function resumeTakingBack(session: Session): void {
+  const change = session.changes.get().find(({ isReaction, error }) => isReaction && error);
+  if (!change) return;
+  const { error, ...made } = change;
+  if (error?.code !== "timeout" && error?.code !== "reloaded") forget(session, change);
+  else track(session, made, session.client.channel(made.channel).delete(made.mid));
 }
 
 /** A reload fails the replies that were waiting for their `notify`. Each retry leads here again, for the next. */
