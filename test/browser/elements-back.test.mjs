@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KEEP_PAGES, until } from './lib/browser.mjs';
 import { badge, hasValue, useApp } from './lib/elements-site.mjs';
-import { button, field, gone, message, say } from './lib/ui-steps.mjs';
+import { act, button, field, gone, message, say } from './lib/ui-steps.mjs';
 
 const app = useApp({ flags: [KEEP_PAGES] });
 const room = (channel) => `<starling-room token-url="/token" channel="${channel}"></starling-room>`;
@@ -79,4 +79,36 @@ test('a restored page does not bring back a failed message that a later one has 
   await back(page);
   await gone(message(page, 'Oops'));
   assert.doesNotMatch(await page.evaluate('JSON.stringify(sessionStorage)'), /Oops/);
+});
+
+test('a restored page makes no waiting edit or deletion that a later one has replaced or given up', async () => {
+  const { member, channel } = await app.member();
+  for (const text of ['At ten', 'Keep me']) await app.site.say(channel, member, text);
+  const page = await app.open(member, room(channel));
+  page.on('dialog', (dialog) => dialog.accept());
+  async function edit(text) {
+    await field(page, 'Edit the message').fill(text);
+    await field(page, 'Edit the message').press('Enter');
+  }
+  await message(page, 'Keep me').waitFor();
+  await page.evaluate(() => {
+    const { send } = WebSocket.prototype;
+    WebSocket.prototype.send = () => {};
+    addEventListener('pageshow', () => { WebSocket.prototype.send = send; });
+  });
+  await act(message(page, 'At ten'), 'Edit');
+  await edit('At eleven');
+  await act(message(page, 'Keep me'), 'Delete');
+  await button(page.locator('.st-confirm'), 'Delete').click();
+  await leave(page, room(channel));
+  await message(page, 'Keep me').getByRole('alert').getByRole('button').last().click();
+  await button(message(page, 'At ten'), 'Try again').click();
+  await edit('At noon');
+  await until(() => texts(channel), (all) => all.includes('At noon'), 'the edit');
+  await back(page);
+  await say(page, 'Last');
+  const all = await until(() => texts(channel), (now) => now.includes('Last'), 'the message');
+  assert.deepEqual(all.slice(1), ['At noon', 'Keep me', 'Last']);
+  await message(page, 'At noon').waitFor();
+  assert.equal(await page.getByRole('alert').count(), 0);
 });

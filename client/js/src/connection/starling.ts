@@ -4,7 +4,7 @@ import { Channel } from "../channel/channel.js";
 import { type Connection, isEvent } from "./connection.js";
 import { Connector, onWake } from "./connector.js";
 import { Emitter, Receiver } from "../base/emitter.js";
-import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
+import { ClosedError, RefusedError, StarlingError } from "../base/errors.js";
 import { type Author, Identity, KNOWN_MEMBER } from "./identity.js";
 import { Queue, type Request } from "./queue.js";
 import { addCounters } from "./released.js";
@@ -115,9 +115,16 @@ export class Starling<E extends object = Record<string, any>, D extends object =
         this.#identity.forget("unknown");
         this.#forget(before === "failed");
       }
-      this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
+      this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#pause());
     }
     this.#connector._start();
+  }
+
+  /** The Back button may restore the page. Its edits and deletions must not undo then what later pages have done. */
+  #pause(): void {
+    const err = new StarlingError("dropped", "not accepted before the page was left");
+    this.#queue._failWrites(err, ({ _type }) => _type === "edit" || _type === "delete");
+    this.#connector._pause();
   }
 
   /** Asks getToken who is signed in, and then releases the work that has waited for that. */

@@ -4,14 +4,16 @@
 import type { AllLabels } from "../labels.js";
 import type { ChatMessage } from "../options.js";
 import type { Session } from "../state/session.js";
-import type { Change, Failure } from "../state/work.js";
+import { type Change, type Failure, interrupted } from "../state/work.js";
 
 /** Keeps a message's latest change until its request succeeds. */
 export function track({ changes }: Session, made: Change, request: Promise<unknown>): void {
   const change = { ...made, ts: Date.now() };
   const settle = (...failed: Change[]) => changes.set(changes.get().flatMap((one) => (one === change ? failed : one)));
   changes.set([...changes.get().filter(({ mid }) => mid !== change.mid), change]);
-  request.then(() => settle(), ({ code, message }: Failure) => settle({ ...change, error: { code, message } }));
+  request.then(() => settle(), ({ code, message }: Failure) => (
+    // The client drops it when the user leaves a page that the browser keeps.
+    settle(code === "dropped" ? interrupted(change) : { ...change, error: { code, message } })));
 }
 
 export function forget({ changes }: Session, change: Change): void {
