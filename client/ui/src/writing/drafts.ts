@@ -1,9 +1,12 @@
 // What a person has typed and attached, but not finished. It stays while they are elsewhere.
 
 import { type Attachment, type Content, fieldsOf, MAX_MENTIONS, type Mention } from "../check.js";
-import type { Session } from "../state/session.js";
+import type { Store } from "../state/store.js";
 import type { Draft, Slot, Upload } from "../state/work.js";
 import { mentionedIn } from "../text/mentions.js";
+
+/** What this file needs of a session. */
+type Session = Record<"drafts" | "aside", Store<readonly Draft[]>>;
 
 export const EMPTY: Omit<Draft, keyof Slot> = { text: "", people: [], uploads: [] };
 /** A block of code whose closing fence ends its last line, as in Slack. Markdown would not close it. */
