@@ -112,3 +112,20 @@ test('a restored page makes no waiting edit or deletion that a later one has rep
   await message(page, 'At noon').waitFor();
   assert.equal(await page.getByRole('alert').count(), 0);
 });
+
+test("a restored page sends its waiting messages before a later page's", async () => {
+  const { member, channel } = await app.member();
+  const prepare = (page) => page.addInitScript(() => {
+    const { send } = WebSocket.prototype;
+    WebSocket.prototype.send = () => {};
+    addEventListener('pageshow', ({ persisted }) => { if (persisted) WebSocket.prototype.send = send; });
+  });
+  const page = await app.open(member, room(channel), { prepare });
+  page.on('dialog', (dialog) => dialog.accept());
+  await say(page, 'First');
+  await leave(page, room(channel));
+  await say(page, 'Second');
+  await back(page);
+  const all = await until(() => texts(channel), ({ length }) => length === 3, 'the messages');
+  assert.deepEqual(all.slice(1), ['First', 'Second']);
+});

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { signToken } from '../../client/js/dist/esm/backend.js';
 import { until } from './lib/browser.mjs';
-import { ROOT, Site } from './lib/ui-site.mjs';
+import { PHONE, ROOT, Site } from './lib/ui-site.mjs';
 import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 let site;
@@ -174,6 +174,37 @@ test('what is typed or attached before a slow first token is added to the stored
   await field(page).press('Enter');
   const [{ text, files }] = await payloads(channel, 1);
   assert.deepEqual([text, files.map(({ id }) => id)], ['A long draft\nPS: more', ['early.txt', 'late.txt']]);
+});
+
+for (const [device, options] of [['a computer', {}], ['a phone', PHONE]]) {
+  test(`after the Back button, ${device} fills in no earlier text, also not for the next member`, async () => {
+    const channel = await site.room('Shared', 'max', 'ned');
+    const page = await site.open('max', 'room', { channel }, options);
+    await joined(page);
+    await field(page).fill('Secret');
+    // Android's keyboards would suggest no words.
+    if (options.isMobile) assert.equal(await field(page).getAttribute('autocomplete'), null);
+    for (const [member, draft] of [['max', 'Secret'], ['ned', '']]) {
+      await page.goto(`${site.origin}/page.css`);
+      await site.signIn(page, member);
+      await page.goBack();
+      await joined(page);
+      assert.equal(await field(page).inputValue(), draft);
+    }
+  });
+}
+
+test('a draft is shown and stored once there is a token, although no gateway answers', async () => {
+  const [page] = await open('room');
+  await joined(page);
+  await field(page).fill('Before');
+  await page.addInitScript(() => { globalThis.WebSocket = class extends EventTarget { close() {} }; });
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + 60_000);
+  await page.reload();
+  await until(() => field(page).inputValue(), (text) => text === 'Before', 'the draft');
+  await field(page).fill('After');
+  assert.match(await storage(page), /After/);
 });
 
 test('a chat stays in its room when a client that had given up connects as the same member', async () => {

@@ -118,6 +118,8 @@ export interface ClientEvents {
   };
   /** Each event of the current connection. @internal */
   "starling:frame": Frame;
+  /** The first token has named the member, which changes no status. @internal */
+  "starling:named": void;
 }
 
 /** `joining`: also while there is no connection; `refused`: the client isn't allowed to join. */

@@ -288,6 +288,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     this.#queue._failWrites(err, ({ _sender }) => this.#identity.standingOf(_sender!) === "doubtful");
     // Waiting messages can be stored under their member now. The status itself has not changed.
     for (const channel of this.#channels.values()) channel._emit("starling:status");
+    this._emit("starling:named");
   }
 
   /** Forgets the previous member. The joins of the next one stay as they are. */

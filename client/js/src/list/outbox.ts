@@ -40,6 +40,7 @@ export class Outbox extends Emitter<OutboxEvents> {
       if (news.kind === "sent" && news.message.ordered) this._emit("sent", { ...news.item, channel });
     });
     client.on("status", () => this.#identify());
+    client.on("starling:named", () => this.#identify());
     client.on("reset", () => this.#setMember(""));
     // The Back button can restore a page whose messages a later one has sent.
     if (typeof document !== "undefined") globalThis.addEventListener?.("pageshow", ({ persisted }) => {

@@ -180,6 +180,10 @@ export class Unsent {
       this.#entries.delete(entry);
     }
     this.resume();
+    // Those of later pages were put first, which is only right after a reload.
+    const rank = ({ item }: Entry) => stored?.findIndex((saved) => saved.item.key === item.key) ?? 0;
+    this.#entries = new Set([...this.#entries].sort((a, b) => rank(a) - rank(b)));
+    this.#changed();
   }
 
   advanceSoon(): void {

@@ -5,7 +5,7 @@ import { Portrait } from "../parts/Avatar.js";
 import { useLabels, useLayout } from "../state/context.js";
 import { useDistinct } from "../state/people.js";
 import { LETTER } from "../text/inline.js";
-import { hasScreenKeyboard, isComposing } from "./keys.js";
+import { hasMouse, hasScreenKeyboard, isComposing } from "./keys.js";
 import { useSuggestions } from "./suggestions.js";
 
 interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
@@ -25,6 +25,9 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
   const [dismissed, setDismissed] = useState<string>();
   /** The text up to the end of the last completed name. */
   const [finished, setFinished] = useState("");
+  // Otherwise, Back or a reload lets the browser fill in an earlier text, even that of the previous member. It must
+  // not stay off on a phone, whose keyboard would suggest no words.
+  const [autoComplete, setAutoComplete] = useState<"off" | undefined>("off");
 
   const isSuggesting = caret !== undefined && value !== dismissed;
   const written = value.slice(0, caret);
@@ -90,6 +93,7 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
         ref={field} className="st-field" part="input" rows={1} dir={value ? "auto" : undefined} value={value}
         aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
         data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
+        autoComplete={autoComplete} onFocus={() => hasMouse() || setAutoComplete(undefined)}
         onSelect={noteCaret} onKeyUp={noteCaret} onClick={noteCaret}
         onChange={({ target }) => {
           onChange(target.value, spelledOut(target), target.selectionStart);
