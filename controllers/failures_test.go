@@ -63,7 +63,7 @@ func TestEveryFailedCallIsRetried(t *testing.T) {
 	require.Subset(t, calls, []string{
 		"patch RealtimeCluster", "patch Pod", "status Pod", "create Secret", "delete Ingress", "get EventList",
 	})
-	require.Equal(t, map[string]bool{ReasonGatewayLost: true, ReasonRouteNotAccepted: true},
+	require.Equal(t, map[string]bool{ReasonGatewayLost: true, ReasonRouteNotAccepted: true, ReasonMissingSecret: true},
 		f.r.Metrics.clusters[client.ObjectKeyFromObject(f.cluster())].faults)
 	for i, call := range calls {
 		f.failCall(i, io.EOF)

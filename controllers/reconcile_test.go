@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -234,6 +235,21 @@ func (f *fakeAPI) change(edit func(*v1alpha1.RealtimeClusterSpec)) {
 	require.NoError(f.t, f.Update(f.t.Context(), &cluster))
 }
 
+// provideSecrets adds the Secrets and keys without which a pod would not run.
+func (f *fakeAPI) provideSecrets(pod *corev1.Pod) {
+	f.t.Helper()
+	for _, ref := range resources.SecretsOf(pod) {
+		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: ref.Name}}
+		_, err := ctrl.CreateOrUpdate(f.t.Context(), f.Client, secret, func() error {
+			data := map[string][]byte{ref.Key: []byte("secret")}
+			maps.Copy(data, secret.Data)
+			secret.Data = data
+			return nil
+		})
+		require.NoError(f.t, err)
+	}
+}
+
 // run plays the Deployment controller: all gateways are running, with these numbers of connections.
 func (f *fakeAPI) run(connections map[string]int) {
 	f.t.Helper()
@@ -251,6 +267,7 @@ func (f *fakeAPI) run(connections map[string]int) {
 			},
 		}
 		require.NoError(f.t, f.Create(f.t.Context(), pod))
+		f.provideSecrets(pod)
 		r := &gateways.Reading{Node: name, Boot: name, Ready: true, Connections: n}
 		for other := range connections {
 			if other != name {

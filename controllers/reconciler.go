@@ -26,7 +26,7 @@ import (
 
 // Requeue intervals.
 const (
-	// resync covers the Secret with the mesh key, which is not watched, and renews status.checkedAt.
+	// resync covers Secrets, which are not watched, and renews status.checkedAt.
 	resync = 5 * time.Minute
 	// faultWait is for faults that can be fixed without changing a watched object.
 	faultWait = 30 * time.Second
@@ -128,7 +128,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (resul
 	}()
 	var errs []error
 	for _, phase := range []func(context.Context, *scope) error{
-		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.takeOut, r.diagnose,
+		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.takeOut, r.diagnose, r.checkSecrets,
 	} {
 		errs = append(errs, phase(ctx, s))
 	}

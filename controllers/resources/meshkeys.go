@@ -53,7 +53,12 @@ func MeshKeyOf(pod *corev1.Pod) settings.SecretKeyReference {
 	return cmp.Or(mountedKeys(&pod.Spec, meshKeyVolume)...)
 }
 
-// mountedKeys returns the Secrets in one of the volumes for mesh keys.
+// SecretsOf returns the Secrets with the mesh keys and the settings' secrets of a gateway's pod.
+func SecretsOf(pod *corev1.Pod) []settings.SecretKeyReference {
+	return slices.Concat(mountedKeys(&pod.Spec, meshKeyVolume), mountedKeys(&pod.Spec, secretsVolume))
+}
+
+// mountedKeys returns the Secrets in one of the operator's volumes.
 func mountedKeys(pod *corev1.PodSpec, volume string) (refs []settings.SecretKeyReference) {
 	for i := range pod.Volumes {
 		v := &pod.Volumes[i]
