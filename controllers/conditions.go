@@ -92,6 +92,8 @@ func heldMessage(o *observation) string {
 	switch {
 	case o.scaleWait == scaling.WaitHold:
 		return fmt.Sprintf("%s; scaling up to %d gateways waits, too", message, o.replicas)
+	case o.scaleWait == scaling.WaitRollout:
+		return message + scaleDownNote(o)
 	case o.decision != nil && o.decision.Reason == scaling.ReasonHeld:
 		return message + "; autoscaling waits with more gateways, too"
 	}

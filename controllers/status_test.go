@@ -28,7 +28,9 @@ func observed(replicas int32, status appsv1.DeploymentStatus) *observation {
 	return &observation{
 		input:   resources.Input{Cluster: cluster, DefaultImage: "starling:v1"},
 		cluster: cluster, replicas: replicas,
-		deployment: &appsv1.Deployment{Spec: appsv1.DeploymentSpec{ProgressDeadlineSeconds: new(int32(345))}, Status: status},
+		deployment: &appsv1.Deployment{
+			Spec: appsv1.DeploymentSpec{Replicas: &replicas, ProgressDeadlineSeconds: new(int32(345))}, Status: status,
+		},
 	}
 }
 

@@ -3,6 +3,7 @@
 //
 // A hold is stored in the Deployment, so that it outlasts restarts of the operator and of the
 // gateway that has failed: one annotation names the held template, and another has the causes. The
-// hold ends when its causes are disproved, or when the previous template is wanted again. Any other
-// template inherits the causes, and gets one gateway to disprove them with.
+// hold ends when its causes are disproved, when the previous template is wanted again, or when the
+// cluster is scaled to zero. Any other template inherits the causes, and gets one gateway to
+// disprove them with.
 package hold

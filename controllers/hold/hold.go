@@ -106,6 +106,8 @@ func (o *Observation) holds(stored, r record) bool {
 		return false
 	case slices.ContainsFunc(r.causes, cause.isOrigin):
 		return true
+	case *d.Spec.Replicas == 0: // no gateway is left to protect, and none could disprove a cause
+		return false
 	case o.has(func(g Gateway) bool { return stored.protects(g) && g.IsNew }): // the user has gone back
 		return false
 	case isHeld && d.Annotations[resources.AnnotationHeld] != o.Template:

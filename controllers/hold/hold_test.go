@@ -131,6 +131,7 @@ func mesh(status metav1.ConditionStatus, reason string) change {
 func noGuard(o *hold.Observation)      { o.Spec.Rollout.Guard = v1alpha1.GuardNone }
 func removesShop(o *hold.Observation)  { o.Spec.Auth.AllowedOrigins = nil }
 func confirmsShop(o *hold.Observation) { o.Spec.Rollout.RemovedOrigins = &[]string{shop} }
+func stopped(o *hold.Observation)      { o.Gateways, o.Deployment.Spec.Replicas = nil, new(int32(0)) }
 func lastOld(o *hold.Observation)      { o.Deployment.Status.UpdatedReplicas = 2 }
 
 func TestStates(t *testing.T) {
@@ -176,6 +177,7 @@ func TestStates(t *testing.T) {
 		"held, and proven":       {"blocks", []change{rolling, held("wanted", forChecks), proven}},
 		"held, and overridden":   {"blocks", []change{rolling, held("wanted", forDB), fails("c", "db", 9), out("c"), noGuard}},
 		"held, and taken back":   {"blocks c", []change{rolling, held("other", forDB), out("c"), back}},
+		"held, and stopped":      {"blocks", []change{rolling, held("wanted", forDB), stopped}},
 		"held, and corrected":    {"c", []change{rolling, out("c"), edited}},
 		"held, another template": {"holds tries blocks", []change{rolling, held("other", forChecks)}},
 

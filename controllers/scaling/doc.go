@@ -3,8 +3,8 @@
 //
 // Its functions are pure: results depend only on the arguments, including the time, so a restarted
 // operator continues a scale-down where it stopped. [Plan] removes one gateway at a time, and none
-// during a rollout or while another one is terminating. [Decide] scales down only if the load was
-// low for the whole stabilization window.
+// while another one is terminating. During a rollout, it removes all or none. [Decide] scales down
+// only if the load was low for the whole stabilization window.
 //
 // The package does not talk to Kubernetes. The ReplicaSet controller
 // removes the pod that is marked.

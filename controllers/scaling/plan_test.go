@@ -70,6 +70,10 @@ func TestPlan(t *testing.T) {
 			},
 			Step{Replicas: 3, Wait: WaitRollout, Unmark: []string{"c"}},
 		},
+		"to zero in a rollout": {
+			State{Exists: true, Current: 2, Observed: true, Rolling: true, Gateways: []Gateway{a, b}}, Step{},
+		},
+		"to zero in a hold": {state(0, 2, a, b, with(c, func(g *Gateway) { g.Revision = "2" })), Step{}},
 		"two revisions": {
 			state(1, 2, a, b, with(c, func(g *Gateway) { g.Revision = "2" })),
 			Step{Replicas: 2, Wait: WaitRollout},

@@ -59,7 +59,7 @@ const (
 
 // A Step is what to do next, in this order: unmark, mark, then set the Deployment's replicas.
 type Step struct {
-	// Replicas is the Deployment's new number of replicas. It is at most one lower than before.
+	// Replicas is the Deployment's new number of replicas. It is 0, or at most one lower than before.
 	Replicas int32
 	// Victim is the gateway to remove, if any.
 	Victim       string
@@ -84,11 +84,14 @@ func Plan(s State) Step {
 		}
 		return step
 	}
-	hold := Step{Replicas: s.Current}
+	hold, isRolling := Step{Replicas: s.Current}, s.Rolling || revisions(live) > 1
 	switch {
 	case ending, !s.Observed:
 		hold.Wait = WaitEnding
-	case s.Rolling, revisions(live) > 1:
+	case isRolling && s.Desired == 0:
+		// The rollout may never end, and it doesn't matter which gateways Kubernetes removes first.
+		return Step{}
+	case isRolling:
 		hold.Wait, hold.Unmark = WaitRollout, marked(live, "")
 	case len(live) < len(s.Gateways):
 		hold.Wait, hold.Unmark = WaitTerminating, marked(live, "")

@@ -28,6 +28,7 @@ type simPod struct {
 	Gateway
 	template, left int  // left is how long it still drains
 	scaled         bool // removed by a scale-down
+	stopped        bool // scaled to zero during a rollout
 }
 
 func newSimulation(seed uint64) *simulation {
@@ -94,6 +95,12 @@ func (s *simulation) reconcile() {
 
 func (s *simulation) checkLowering(step Step) {
 	s.lowered++
+	if step.Replicas == 0 && s.desired == 0 && s.rolling() {
+		for _, p := range s.pods {
+			p.stopped = true
+		}
+		return
+	}
 	if step.Replicas != s.replicas-1 || step.Replicas < s.desired {
 		s.fail("lowered from %d to %d, %d wanted", s.replicas, step.Replicas, s.desired)
 	}
@@ -159,7 +166,7 @@ func (s *simulation) end(p *simPod, scaled bool) {
 	s.logf("terminate %s", p.Name)
 	n := 0
 	for _, p := range s.pods {
-		if p.scaled {
+		if p.scaled && !p.stopped {
 			n++
 		}
 	}
