@@ -239,7 +239,7 @@ func diagnoseDeployment(d *appsv1.Deployment) []Fault {
 	var faults []Fault
 	for _, c := range d.Status.Conditions {
 		switch {
-		case c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue:
+		case refusesPods(c):
 			reason := ReasonPodsRefused
 			if strings.Contains(c.Message, "exceeded quota") {
 				reason = ReasonQuota
@@ -251,6 +251,10 @@ func diagnoseDeployment(d *appsv1.Deployment) []Fault {
 		}
 	}
 	return faults
+}
+
+func refusesPods(c appsv1.DeploymentCondition) bool {
+	return c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue
 }
 
 // stuck reports whether a pod has been in ContainerCreating for suspiciously

@@ -86,6 +86,7 @@ func (r *Reconciler) scaleState(s *scope, pods []corev1.Pod) scaling.State {
 		state.Exists, state.Current = true, *d.Spec.Replicas
 		state.Observed = d.Status.ObservedGeneration >= d.Generation
 		state.Rolling = !d.Spec.Paused && d.Status.UpdatedReplicas < d.Status.Replicas
+		state.Refused = slices.ContainsFunc(d.Status.Conditions, refusesPods)
 	}
 	latest, at := r.Poller.Latest(client.ObjectKeyFromObject(s.cluster))
 	if r.Now().Sub(at) > scaling.MaxGap {

@@ -90,6 +90,19 @@ func TestScaleDownWaitsForOtherChanges(t *testing.T) {
 	require.EqualValues(t, 3, *f.deployment().Spec.Replicas)
 }
 
+func TestScalingDownMakesRoomForARolloutThatHasNoQuota(t *testing.T) {
+	f := running(t, "")
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Replicas = new(int32(2)) })
+	edit(f, "chat-gateway", func(d *appsv1.Deployment) {
+		d.Status.UpdatedReplicas = 0
+		d.Status.Conditions = []appsv1.DeploymentCondition{
+			{Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: "exceeded quota"},
+		}
+	})
+	f.settle()
+	require.EqualValues(t, 2, *f.deployment().Spec.Replicas)
+}
+
 func TestOnlyReadyGatewaysCountAsServing(t *testing.T) {
 	f := running(t, "")
 	f.readings["a"] = nil

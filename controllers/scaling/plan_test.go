@@ -25,6 +25,7 @@ func drain(g *Gateway) { g.Terminating = true }
 
 func TestPlan(t *testing.T) {
 	a, b, c := serving("a", 3), serving("b", 2), serving("c", 1)
+	pending := Gateway{Name: "d", Unschedulable: true, Revision: "2"}
 	tests := map[string]struct {
 		state State
 		want  Step
@@ -73,7 +74,14 @@ func TestPlan(t *testing.T) {
 		"to zero in a rollout": {
 			State{Exists: true, Current: 2, Observed: true, Rolling: true, Gateways: []Gateway{a, b}}, Step{},
 		},
-		"to zero in a hold": {state(0, 2, a, b, with(c, func(g *Gateway) { g.Revision = "2" })), Step{}},
+		"to zero in a hold":          {state(0, 2, a, b, with(c, func(g *Gateway) { g.Revision = "2" })), Step{}},
+		"a rollout without a node":   {state(1, 3, a, b, c, pending), Step{Replicas: 2}},
+		"its removal is pending":     {state(1, 2, a, b, c, pending), Step{Replicas: 2, Wait: WaitRollout}},
+		"its removed gateway drains": {state(1, 2, a, b, with(c, drain), pending), Step{Replicas: 2, Wait: WaitTerminating}},
+		"a hold without a node": {
+			State{Desired: 1, Exists: true, Current: 2, Observed: true, Held: true, Gateways: []Gateway{a, b, pending}},
+			Step{Replicas: 2, Wait: WaitRollout},
+		},
 		"two revisions": {
 			state(1, 2, a, b, with(c, func(g *Gateway) { g.Revision = "2" })),
 			Step{Replicas: 2, Wait: WaitRollout},

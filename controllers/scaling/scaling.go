@@ -36,6 +36,8 @@ type State struct {
 	Observed bool
 	// Rolling is set if the Deployment has pods to replace.
 	Rolling bool
+	// Refused is set if pods cannot be created, for example because of a quota.
+	Refused bool
 	// Held is set while a rollout is held. The Deployment would add faulty gateways, too.
 	Held     bool
 	Gateways []Gateway
@@ -91,17 +93,25 @@ func Plan(s State) Step {
 	case isRolling && s.Desired == 0:
 		// The rollout may never end, and it doesn't matter which gateways Kubernetes removes first.
 		return Step{}
-	case isRolling:
+	case isRolling && !s.lacksRoom(live):
 		hold.Wait, hold.Unmark = WaitRollout, marked(live, "")
 	case len(live) < len(s.Gateways):
 		hold.Wait, hold.Unmark = WaitTerminating, marked(live, "")
-	case len(live) < int(s.Current):
-		// Pods are missing, so no gateway has to terminate.
+	case isRolling, len(live) < int(s.Current):
+		// Kubernetes chooses the ReplicaSet, or pods are missing and no gateway has to terminate.
 		return Step{Replicas: s.Current - 1, Unmark: marked(live, "")}
 	default:
 		return removeOne(s.Current, live)
 	}
 	return hold
+}
+
+// lacksRoom reports whether a rollout waits for pods that have no quota or no node. Scaling down
+// must not wait for that rollout, because it makes the room. With more pods than a rollout has, one
+// is about to terminate. In a hold, Kubernetes might remove a working gateway and keep a faulty one.
+func (s State) lacksRoom(live []Gateway) bool {
+	isShort := s.Refused || slices.ContainsFunc(live, func(g Gateway) bool { return g.Unschedulable })
+	return isShort && !s.Held && len(live) <= int(s.Current)+1
 }
 
 // removeOne marks a victim. Once it is marked, it lowers the number of replicas.

@@ -38,8 +38,8 @@ func TestSequences(t *testing.T) {
 }
 
 // TestRandomSequences simulates events in any order. Only one gateway at a time may be removed, and
-// none while another one drains. During a rollout, it is all or none. In the end, the number must
-// be the desired one, with no mark left.
+// none while another one drains, or during a rollout that has room. Scaling to zero can stop all at
+// once. In the end, the number must be the desired one, with no mark left.
 func TestRandomSequences(t *testing.T) {
 	lowered := 0
 	rapid.Check(t, func(rt *rapid.T) {

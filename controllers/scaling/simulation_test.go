@@ -107,7 +107,7 @@ func (s *simulation) checkLowering(step Step) {
 	if len(s.live()) < len(s.pods) {
 		s.fail("lowered while a gateway drains")
 	}
-	if s.rolling() {
+	if s.rolling() && !slices.ContainsFunc(s.live(), func(p *simPod) bool { return p.Unschedulable }) {
 		s.fail("lowered during a rollout")
 	}
 }
@@ -130,7 +130,7 @@ func (s *simulation) control() {
 	if n := len(live) - limit; n > 0 {
 		slices.SortFunc(live, func(a, b *simPod) int { return s.surplus(a) - s.surplus(b) })
 		for _, p := range live[:n] {
-			s.end(p, !s.byHand)
+			s.end(p, !s.byHand && p.template == s.template) // the rollout removes outdated ones anyway
 		}
 	}
 	s.byHand = s.byHand && len(s.live()) > int(s.replicas) // the surge ends later
