@@ -61,7 +61,7 @@ const (
 
 // A Step is what to do next, in this order: unmark, mark, then set the Deployment's replicas.
 type Step struct {
-	// Replicas is the Deployment's new number of replicas. It is 0, or at most one lower than before.
+	// Replicas is the Deployment's new number of replicas: 0, or at most one lower than before.
 	Replicas int32
 	// Victim is the gateway to remove, if any.
 	Victim       string
@@ -108,7 +108,7 @@ func Plan(s State) Step {
 
 // lacksRoom reports whether a rollout waits for pods that have no quota or no node. Scaling down
 // must not wait for that rollout, because it makes the room. With more pods than a rollout has, one
-// is about to terminate. In a hold, Kubernetes might remove a working gateway and keep a faulty one.
+// is about to terminate. In a hold, Kubernetes might keep a faulty gateway, not a working one.
 func (s State) lacksRoom(live []Gateway) bool {
 	isShort := s.Refused || slices.ContainsFunc(live, func(g Gateway) bool { return g.Unschedulable })
 	return isShort && !s.Held && len(live) <= int(s.Current)+1
