@@ -449,6 +449,11 @@ test("with only fileUrl, new files go to the gateway, and the app's earlier ones
   await share(channel, 'Earlier', { id: 'chart.png', name: 'Earlier.png', size: 9, type: 'image/png' });
   await widthOf(button(page, 'Earlier.png').locator('img[src="/files/chart.png"]'));
   await choose(page, 'New.png', CHART);
+  const thumbnail = page.locator('.st-uploads img[src*="/v1/files/"]');
+  await thumbnail.waitFor();
+  assert.deepEqual(await page.evaluate(() => [...globalThis.asked]), ['chart.png']);
+  await page.reload(); // The draft appears before the gateway has said what it offers.
+  await thumbnail.waitFor();
   await say(page, 'Now');
   await stored(channel, 2);
   await widthOf(button(page, 'New.png').locator('img[src*="/v1/files/"]'));

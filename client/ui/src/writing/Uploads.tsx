@@ -1,6 +1,6 @@
 import { type RefObject, useEffect, useState } from "react";
 import type { Attachment } from "../check.js";
-import { useAddress, useFileUrl, useStored } from "../files/addresses.js";
+import { useAddress, useFileUrl } from "../files/addresses.js";
 import { CheckedImage, isImage, StoredImage } from "../files/Picture.js";
 import { contains } from "../parts/dom.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
@@ -42,7 +42,9 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
 const NO_THUMBNAIL = <span className="st-thumbnail"><Icon name="file" /></span>;
 
 function Thumbnail({ channel, file }: { channel: string; file: Attachment }) {
-  const isStored = useStored();
+  // A draft can appear before the gateway has said what it offers.
+  const { upload, fileUrl } = useOptions();
+  const isStored = !upload || !fileUrl;
   const source = useAddress({ channel, id: file.preview ?? file.id }, isStored);
   const { url } = useFileUrl(channel, isStored && source.address !== null ? undefined : file.id);
   const props = { className: "st-thumbnail", alt: "", instead: NO_THUMBNAIL };
