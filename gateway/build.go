@@ -371,7 +371,7 @@ func (b *builder) newSessions() *session.Server {
 		Limits: session.Limits{
 			Channels: *c.ChannelsPerConnection, MessageBytes: *c.MessageBytes, SendQueueBytes: *c.SendQueueBytes,
 			UnfinishedBytes: *c.UnfinishedBytes, BadFrames: *perConnection.BadFrames,
-			EarlyRetries: *perConnection.EarlyRetries, AcceptPerSecond: *c.AcceptPerSecond,
+			EarlyRetries: *perConnection.EarlyRetries, AcceptPerSecond: *c.AcceptPerSecond, JoinsPerSecond: *c.JoinsPerSecond,
 		},
 	})
 }

@@ -83,7 +83,7 @@ func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
 func TestAMemberCannotRunFarAheadOfTheDatabase(t *testing.T) {
 	t.Parallel()
 	payload := `{"notify":["m"` + strings.Repeat(`,"m"`, 49) + `]}`
-	for _, typ := range []string{"publish", "edit"} {
+	for typ, code := range map[string]string{"publish": "rate_limited", "edit": "unavailable"} {
 		t.Run(typ, func(t *testing.T) {
 			t.Parallel()
 			r := startRooms(t, 1, withMentions)
@@ -117,7 +117,8 @@ func TestAMemberCannotRunFarAheadOfTheDatabase(t *testing.T) {
 			lock.SQL("BEGIN; LOCK starling.messages IN EXCLUSIVE MODE")
 			var refused []frame
 			eventually(t, func() bool { refused = flood(); return len(refused) > 0 }, "Eve is slowed down")
-			require.Equal(t, "rate_limited", refused[0].get(t, "code"))
+			require.Equal(t, code, refused[0].get(t, "code"))
+			require.Contains(t, refused[0].get(t, "message"), "faster than the database stores")
 			hello := zoe.ask("publish", `{"channel":"chat:1","type":"chat","payload":%s}`, payload)
 			require.Equal(t, "reply", hello.Type, "the others chat on")
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -25,6 +26,9 @@ type ChangeRequest struct {
 	OnStored func(rev uint64, partial bool, err *protocol.Error)
 	// OnCopied is that of [Message].
 	OnCopied func()
+
+	// arrived is only set for a client's change: see [Actions.paceChange].
+	arrived time.Time
 }
 
 // forOthers returns the permission that the change needs, unless the message is the member's own.
@@ -59,7 +63,7 @@ var ErrMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
 // may call it. Authors may change their own messages where they may publish. The messages of others
 // need [auth.Edit] or [auth.Delete]. Without mayBlock, the error can be [ErrMustWait].
 func (c *Client) Change(change ChangeRequest) func(ctx context.Context, mayBlock bool) *protocol.Error {
-	change.By = c.memberIn(change.Channel)
+	change.By, change.arrived = c.memberIn(change.Channel), time.Now()
 	check := c.mayChange(change)
 	return func(ctx context.Context, mayBlock bool) *protocol.Error {
 		return c.actions.change(ctx, change, mayBlock, check)
@@ -143,6 +147,9 @@ func (a *Actions) change(
 	defer cancel()
 	target, refused := a.findTarget(ctx, change, mayBlock, check)
 	if refused != nil {
+		return refused
+	}
+	if refused := a.paceChange(ctx, change, mayBlock); refused != nil {
 		return refused
 	}
 	c, answer := &message.Change{Kind: message.Edit, By: change.By}, history.Answer{Copied: change.OnCopied}

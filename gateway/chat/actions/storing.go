@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"context"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/limits"
@@ -8,11 +9,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
-// The archive stores the messages of all members in order, so one member's backlog delays everybody.
-// Each member may add storedBurst rows, in the unit of [message.Hints.Rows]. That allowance is
-// renewed at once if at most smallBacklog rows of this gateway wait, and otherwise slowly, so that
-// people can chat on during an outage.
+// The archive stores the messages of all members in order, so one member's backlog delays
+// everybody. Each member may add storedBurst rows, in the unit of [message.Hints.Rows]. That
+// allowance is renewed at once if at most smallBacklog rows of this gateway wait, and otherwise
+// slowly, so that people can chat on during an outage.
 const storedBurst, storedPerSecond, smallBacklog = 500, 100, 250
+
+// maxChangeDelay is how long after its arrival a change may still wait for that allowance. The
+// connection's later joins and queries wait with it.
+const maxChangeDelay = 5 * time.Second
 
 func newWriters() *limits.Keyed[string] {
 	return limits.NewKeyed[string](limits.KeyedOptions{
@@ -24,41 +29,65 @@ func newWriters() *limits.Keyed[string] {
 // if [MaxWait] is not enough. Call it right before [Client.Publish], so that the backlog includes
 // all earlier messages.
 func (c *Client) PacePublish(m *Message) *protocol.Error {
-	if m.Scope.Signal != nil {
-		return nil
-	}
-	return c.paceStoring(m.Channel, m.Payload, false)
-}
-
-// PaceChange is like [Client.PacePublish] for [Client.Change].
-func (c *Client) PaceChange(change ChangeRequest) *protocol.Error {
-	return c.paceStoring(change.Channel, change.Payload, true)
-}
-
-func (c *Client) paceStoring(channel string, payload []byte, isChange bool) *protocol.Error {
 	a := c.actions
-	if !a.opts.History.IsKept(channel) {
+	if m.Scope.Signal != nil || !a.IsKept(m.Channel) {
 		return nil
 	}
-	member, rows := c.memberIn(channel), a.opts.History.Hints(channel).Rows(payload, isChange)
+	wait := a.awaitStoring(a.ctx, c.memberIn(m.Channel), a.Hints(m.Channel).Rows(m.Payload, false))
+	return a.tooFarAhead(protocol.CodeRateLimited, wait)
+}
+
+// paceChange is like [Client.PacePublish] for a change whose target has been found. Any earlier, a
+// connection could queue thousands while the backlog is still small. The refusal is "unavailable",
+// because after "rate_limited", clients would hold back their new messages, too.
+func (a *Actions) paceChange(ctx context.Context, change ChangeRequest, mayBlock bool) *protocol.Error {
+	if change.arrived.IsZero() || !a.IsKept(change.Channel) {
+		return nil
+	}
+	rows := a.Hints(change.Channel).Rows(change.Payload, true)
+	if mayBlock {
+		ctx, cancel := context.WithDeadline(ctx, change.arrived.Add(maxChangeDelay))
+		defer cancel()
+		return a.tooFarAhead(protocol.CodeUnavailable, a.awaitStoring(ctx, change.By, rows))
+	}
+	if a.takeRows(change.By, rows) > 0 {
+		return ErrMustWait
+	}
+	return nil
+}
+
+// takeRows uses some of a member's allowance, or returns how long to wait instead.
+func (a *Actions) takeRows(member string, rows int) (wait time.Duration) {
+	wait = a.writers.TakeN(member, rows, time.Now())
+	if wait == 0 || a.opts.History.HasBacklog(smallBacklog) {
+		return wait
+	}
+	a.writers.Forget(member)
+	return a.writers.TakeN(member, rows, time.Now())
+}
+
+// awaitStoring repeats [Actions.takeRows] for up to [MaxWait], or until ctx is done.
+func (a *Actions) awaitStoring(ctx context.Context, member string, rows int) (wait time.Duration) {
 	var waited time.Duration
 	for {
-		wait := a.writers.TakeN(member, rows, time.Now())
-		switch {
-		case wait == 0:
-			return nil
-		case !a.opts.History.HasBacklog(smallBacklog):
-			a.writers.Forget(member)
-			continue
-		case waited >= MaxWait:
-			a.opts.OnLimit("storedWrites")
-			return protocol.Errorf(protocol.CodeRateLimited,
-				"this member sends faster than the database stores: try again later").WithRetryAfter(jitter(wait))
+		wait = a.takeRows(member, rows)
+		if wait == 0 || waited >= MaxWait || ctx.Err() != nil {
+			return wait
 		}
 		// The backlog is usually gone within milliseconds. Doubling keeps a long wait cheap.
 		pause := min(wait, max(waited, 2*time.Millisecond), MaxWait-waited)
-		sleep.For(a.ctx, pause)
+		sleep.For(ctx, pause)
 		a.metrics.paced.Add(pause.Seconds())
 		waited += pause
 	}
+}
+
+// tooFarAhead returns the error for a member who would still have to wait, or nil if wait is 0.
+func (a *Actions) tooFarAhead(code protocol.ErrorCode, wait time.Duration) *protocol.Error {
+	if wait == 0 {
+		return nil
+	}
+	a.opts.OnLimit("storedWrites")
+	return protocol.Errorf(code, "this member sends faster than the database stores: try again later").
+		WithRetryAfter(jitter(wait))
 }

@@ -147,7 +147,7 @@ func (s *Session) reserveForPublish(r *protocol.Request) *job {
 		if precedes(j) {
 			place := &job{bytes: len(r.Channel), request: r.Type, channel: r.Channel, queued: j.queued}
 			q.jobs = slices.Insert(q.jobs, i+1, place)
-			q.bytes += jobBytes + place.bytes
+			s.resize(q, jobBytes+place.bytes)
 			return place
 		}
 	}
@@ -213,7 +213,7 @@ func (s *Session) push(j *job) {
 	}
 	j.queued = time.Now()
 	q.jobs = append(q.jobs, j)
-	q.bytes += jobBytes + j.bytes
+	s.resize(q, jobBytes+j.bytes)
 }
 
 // budgeted is like inOrder for a request that reads stored messages. If the member reads many, the
@@ -293,7 +293,7 @@ func (s *Session) work(place *atomic.Pointer[queue]) {
 		j.span.End()
 		s.mu.Lock()
 		q.jobs[0], q.jobs = nil, q.jobs[1:]
-		q.bytes -= jobBytes + j.bytes
+		s.resize(q, -jobBytes-j.bytes)
 		sleep.Wake(q.shrunk)
 		if j.done != nil {
 			close(j.done)
@@ -359,12 +359,7 @@ func (s *Session) awaitQueue(q *queue) {
 	if q == nil {
 		return
 	}
-	isFull := func() bool {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return q.bytes > queueFactor*s.server.opts.Limits.SendQueueBytes
-	}
-	for isFull() {
+	for s.isFull(q) {
 		begin := time.Now()
 		<-q.shrunk
 		s.markAlive()

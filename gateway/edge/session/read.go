@@ -106,6 +106,7 @@ func (s *Session) onPing(data string) error {
 	s.markAlive()
 	s.AwaitOutput()
 	s.send(protocol.PongFrame([]byte(data)))
+	s.paceRequest(protocol.Ping, false)
 	return nil
 }
 
@@ -142,8 +143,9 @@ func (s *Session) message(kind int, reader io.Reader, backToBack bool) (protocol
 	limit := int64(s.server.opts.Limits.MessageBytes)
 	body := &messageReader{s: s, from: reader, left: limit + 1}
 	n, err := buf.ReadFrom(body)
+	isOpen := s.pace(s.useBytes(int(n))) // while it waits, the message counts as unfinished
 	body.done()
-	if err != nil || body.refused {
+	if err != nil || body.refused || !isOpen {
 		return "", err
 	}
 	s.server.metrics.bytesIn.Add(float64(n))
@@ -161,8 +163,10 @@ func (s *Session) frame(kind int, data []byte, backToBack bool) protocol.Request
 	s.waitlist.setOvertaking(true)
 	request := s.handleFrame(kind, data)
 	s.waitlist.setOvertaking(false)
-	full := s.fullWaitlist()
+	full, wasRefused := s.fullWaitlist(), s.wasRefused
+	s.wasRefused = false
 	s.endTurn()
+	s.paceRequest(request, wasRefused)
 	s.awaitQueues()
 	s.awaitRoomIn(full)
 	return request
@@ -219,6 +223,7 @@ func (s *Session) execute(r *protocol.Request) (done bool) {
 // limitAbuse closes connections that send too many invalid tokens, which are expensive to verify,
 // or that keep ignoring retryAfterMs.
 func (s *Session) limitAbuse(err *protocol.Error) {
+	s.wasRefused = true
 	if err.Request == protocol.Auth && s.bad.Take(s.server.opts.Clock(), s.server.opts.Limits.BadFrames, 1) > 0 {
 		s.server.opts.OnLimit("rateLimits.perConnection.badFrames")
 		s.End(protocol.ClosePolicy, "too many refused tokens; the last error: "+err.Message)

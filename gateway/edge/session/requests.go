@@ -145,7 +145,9 @@ func (s *Session) presence(r *protocol.Request) *protocol.Error {
 	id, channel := r.ID, r.Channel
 	// A snapshot that waited in the queue would be older than the events before it.
 	return s.inOrder(r, &job{run: func(context.Context) ([]byte, *protocol.Error) {
-		return protocol.PresenceReplyFrame(id, s.server.opts.Hub.Snapshot(channel), nowMs()), nil
+		frame := protocol.PresenceReplyFrame(id, s.server.opts.Hub.Snapshot(channel), nowMs())
+		s.useBytes(len(frame)) // delays the next requests
+		return frame, nil
 	}})
 }
 
@@ -240,7 +242,9 @@ func (s *Session) snapshotSender(mode hub.PresenceMode) func(hub.Snapshot) {
 		if s.span != nil {
 			s.describeSnapshot(snapshot)
 		}
-		s.send(protocol.SnapshotFrame(snapshot, nowMs()))
+		frame := protocol.SnapshotFrame(snapshot, nowMs())
+		s.useBytes(len(frame)) // delays the next requests
+		s.send(frame)
 	}
 }
 
@@ -338,9 +342,6 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if err := s.client.CheckChange(change); err != nil {
-		return err
-	}
-	if err := s.client.PaceChange(change); err != nil {
 		return err
 	}
 	id, request := r.ID, r.Type // capturing r would keep the frame

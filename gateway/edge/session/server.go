@@ -97,6 +97,8 @@ type Limits struct {
 	BadFrames, EarlyRetries int
 	// AcceptPerSecond is the maximum number of new connections per second.
 	AcceptPerSecond int
+	// JoinsPerSecond is that of all connections together. It also sets each member's rate of requests.
+	JoinsPerSecond int
 }
 
 // CloseTimeout is how long a closing connection may take to read its last frames and close its

@@ -80,6 +80,8 @@ type Session struct {
 	shortOffsets, unordered bool
 	// newer and older link the member's sessions: see memberSessions.
 	newer, older *Session
+	// share is set when the session is first linked, and stays the same after [Session.SetMember].
+	share *share
 
 	// The read goroutine owns the remaining fields up to mu.
 	client actions.Client
@@ -93,6 +95,8 @@ type Session struct {
 	// so, the pool's writers send the resulting events, because they can batch them. Otherwise the
 	// read goroutine does, which saves a wake-up.
 	backToBack bool
+	// wasRefused is set if a request was refused since the last [Session.paceRequest].
+	wasRefused bool
 	// unanswered has an entry for each publish that is not answered yet. It is nil if there was none
 	// in a channel with history.
 	unanswered chan struct{}

@@ -87,6 +87,7 @@ func newOffline(t *testing.T, change func(*Options, *actions.Options)) (srv *Ser
 		Limits: Limits{
 			Channels: enough, MessageBytes: 64 << 10, SendQueueBytes: 1 << 20, UnfinishedBytes: 1 << 20,
 			BadFrames: enough, EarlyRetries: enough, AcceptPerSecond: enough,
+			JoinsPerSecond: 100 * enough, // some tests are a crowd of one member
 		},
 		Auth: auth.Anonymous{}, Origins: origins, Hub: h, Pool: pool,
 		Slots: limits.NewSlots(limits.SlotOptions{Connections: enough, PerMember: enough}),

@@ -103,6 +103,13 @@ func (m *memberSessions) add(s *Session) {
 	if s.older = shard.members[s.Member()]; s.older != nil {
 		s.older.newer = s
 	}
+	switch {
+	case s.share != nil:
+	case s.older != nil:
+		s.share = s.older.share
+	default:
+		s.share = new(share)
+	}
 	shard.members[s.Member()] = s
 }
 
