@@ -129,6 +129,30 @@ func TestAMemberCannotRunFarAheadOfTheDatabase(t *testing.T) {
 	}
 }
 
+func TestABotIsNotSlowedDownByAShortOutage(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withMentions)
+	r.add("chat:1", "bot")
+	r.add("chat:2", "bot")
+	r.awaitChanges()
+	bot := r.connect(0, "bot")
+	bot.enter("chat:1", "chat:2")
+	answer := bot.ask("publish", `{"channel":"chat:1","type":"chat","payload":%s}`, atAnn).get(t, "mid")
+
+	r.db.Stop()
+	eventually(t, func() bool { return r.gws[0].store("quiet:1", 0) }, "the outage is noticed")
+	for range 10 {
+		bot.publishes("chat:2", 100)
+		for range 100 {
+			bot.request("edit", `"channel":"chat:1","mid":%q,"payload":%s`, answer, atAnn)
+		}
+		require.Empty(t, bot.answers(200))
+		r.gws[0].metric("starling_publishers_paced_seconds_total 0")
+	}
+	r.db.Start()
+	r.awaitRow(r.post("chat:1", "zoe", "Hello"))
+}
+
 // unusedFiles adds files that no message lists. Max's 250 have been due for longer than Ann's one.
 const unusedFiles = `INSERT INTO starling.files (id, channel, name, size, type, in_bucket, due)
 	SELECT md5(n::text), 'chat:max', '', 1, 'text/plain', true, now() - interval '1 hour' FROM generate_series(1, 250) n

@@ -111,11 +111,11 @@ type Actions struct {
 	joins      *rate.Limiter
 	joinShares *limits.Keyed[string]
 	entries    *limits.Keyed[[2]string]
-	// writers has each member's allowance for storing.
-	writers *limits.Keyed[string]
-	budget  Budget
-	metrics metrics
-	ctx     context.Context //nolint:containedctx // ends all waits when the gateway closes
+	// writers has each member's allowance for storing, and reserves that for an outage.
+	writers, reserves *limits.Keyed[string]
+	budget            Budget
+	metrics           metrics
+	ctx               context.Context //nolint:containedctx // ends all waits when the gateway closes
 
 	discards discards
 
@@ -133,7 +133,7 @@ func New(ctx context.Context, opts Options) *Actions {
 		entries: limits.NewKeyed[[2]string](limits.KeyedOptions{
 			PerSecond: opts.Limits.JoinsPerConnection, Burst: opts.Limits.joinBurst(), MaxKeys: limits.ManyKeys,
 		}),
-		writers: newWriters(),
+		writers: newAllowance(storedBurst, storedPerSecond), reserves: newAllowance(reserveRows, reservePerSecond),
 	}
 	a.budget = Budget{
 		actions: a, readers: make(map[string]account), busy: make(map[line]chan struct{}),

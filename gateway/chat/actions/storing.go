@@ -12,17 +12,19 @@ import (
 // The archive stores the messages of all members in order, so one member's backlog delays
 // everybody. Each member may add storedBurst rows, in the unit of [message.Hints.Rows]. That
 // allowance is renewed at once if at most smallBacklog rows of this gateway wait, and otherwise
-// slowly, so that people can chat on during an outage.
+// slowly.
 const storedBurst, storedPerSecond, smallBacklog = 500, 100, 250
+
+// During an outage, a pause gets nobody's message stored sooner, and a bot that serves many rooms
+// would fall behind in all of them. So each member first uses a reserve, which is about 10 MB.
+const reserveRows, reservePerSecond = 10_000, 10
 
 // maxChangeDelay is how long after its arrival a change may still wait for that allowance. The
 // connection's later joins and queries wait with it.
 const maxChangeDelay = 5 * time.Second
 
-func newWriters() *limits.Keyed[string] {
-	return limits.NewKeyed[string](limits.KeyedOptions{
-		PerSecond: storedPerSecond, Burst: storedBurst, MaxKeys: limits.ManyKeys,
-	})
+func newAllowance(burst, perSecond int) *limits.Keyed[string] {
+	return limits.NewKeyed[string](limits.KeyedOptions{PerSecond: perSecond, Burst: burst, MaxKeys: limits.ManyKeys})
 }
 
 // PacePublish pauses a member who publishes faster than the archive stores, and refuses the message
@@ -44,7 +46,7 @@ func (a *Actions) paceChange(ctx context.Context, change ChangeRequest, mayBlock
 	if change.arrived.IsZero() || !a.IsKept(change.Channel) {
 		return nil
 	}
-	rows := a.Hints(change.Channel).Rows(change.Payload, true)
+	rows := a.opts.History.ChangeRows(change.Channel, change.MID, change.Payload)
 	if mayBlock {
 		ctx, cancel := context.WithDeadline(ctx, change.arrived.Add(maxChangeDelay))
 		defer cancel()
@@ -58,6 +60,9 @@ func (a *Actions) paceChange(ctx context.Context, change ChangeRequest, mayBlock
 
 // takeRows uses some of a member's allowance, or returns how long to wait instead.
 func (a *Actions) takeRows(member string, rows int) (wait time.Duration) {
+	if a.opts.History.IsArchiveDown() && a.reserves.TakeN(member, rows, time.Now()) == 0 {
+		return 0
+	}
 	wait = a.writers.TakeN(member, rows, time.Now())
 	if wait == 0 || a.opts.History.HasBacklog(smallBacklog) {
 		return wait

@@ -107,7 +107,6 @@ func TestQueuedChangesCannotRunFarAheadOfTheDatabase(t *testing.T) {
 		srv, freeze, thaw := withFrozenArchive(t)
 		mid := fmt.Sprintf(`"mid":%q`, store(t, srv, "kept", "m", 1))
 		eve, bob := newCaller(t, srv, "eve"), newCaller(t, srv, "bob")
-		bob.ask("join", "kept")
 		eve.ask("join", "live")
 		bob.ask("join", "live")
 		rules, err := auth.NewRules([]settings.ChannelRule{
@@ -115,16 +114,23 @@ func TestQueuedChangesCannotRunFarAheadOfTheDatabase(t *testing.T) {
 		})
 		require.NoError(t, err)
 		eve.session.do(func() { eve.session.client.Permit(rules.For(nil), "") })
-		time.Sleep(time.Minute)
+		payload := fmt.Sprintf(`"payload":%q`, strings.Repeat("x", 10<<10)) // 11 rows
+		// She uses up her reserve for an outage.
+		for range 950 {
+			eve.ask("edit", "kept", mid, payload)
+			time.Sleep(5 * time.Millisecond)
+		}
+		bob.ask("join", "kept")
+		time.Sleep(time.Minute) // refills 600 rows of it
 		bob.got()
 		freeze()
 		eve.ask("history", "kept")
 		eve.ask("stop", "kept", mid) // later changes of the message wait for it
 		for range 200 {
-			eve.ask("edit", "kept", mid, fmt.Sprintf(`"payload":%q`, strings.Repeat("x", 10<<10))) // 11 rows
+			eve.ask("edit", "kept", mid, payload)
 		}
 		thaw()
-		require.InDelta(t, 500/11, strings.Count(bob.got(), "starling:edited"), 2)
+		require.InDelta(t, (500+600)/11, strings.Count(bob.got(), "starling:edited"), 2)
 		eve.ask("publish", "live", `"type":"hello"`)
 		time.Sleep(100 * time.Millisecond) // for the pace of her bytes
 		require.Contains(t, bob.got(), "hello", "her other requests go on")

@@ -55,8 +55,18 @@ func (h *History) Hints(channel string) message.Hints {
 	return message.Hints{}
 }
 
+// ChangeRows estimates what storing an edit or deletion costs: see [message.Hints.Rows].
+func (h *History) ChangeRows(channel, mid string, payload []byte) int {
+	hints := h.Hints(channel)
+	before, found := h.log.Find(channel, mid)
+	return max(hints.Rows(payload, !found), hints.Rows(before.Payload, false))
+}
+
 // HasBacklog is [log.Log.HasBacklog].
 func (h *History) HasBacklog(rows int) bool { return h.log.HasBacklog(rows) }
+
+// IsArchiveDown reports whether the archive fails or hangs. One that is only slow is not down.
+func (h *History) IsArchiveDown() bool { return h.archiver != nil && !h.archiver.Reaches() }
 
 // AllHints returns those that any rule asks for. h may be nil.
 func (h *History) AllHints() (all message.Hints) {
