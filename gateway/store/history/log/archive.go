@@ -141,7 +141,7 @@ func (l *Log) OwnProgress() (number uint64, isWaiting bool) {
 	return l.self.archive.has, l.self.archive.kept > l.self.archive.has
 }
 
-// HasBacklog reports whether this gateway's entries that the archive lacks cost more than some rows.
+// HasBacklog reports whether this gateway's unwritten entries cost more than some rows.
 func (l *Log) HasBacklog(rows int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
