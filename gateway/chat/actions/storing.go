@@ -15,8 +15,8 @@ import (
 // slowly.
 const storedBurst, storedPerSecond, smallBacklog = 500, 100, 250
 
-// During an outage, a pause gets nobody's message stored sooner, and a bot that serves many rooms
-// would fall behind in all of them. So each member first uses a reserve, which is about 10 MB.
+// During an outage, pausing a member does not help the others, and a bot that serves many rooms
+// would fall behind in all of them. So each member first uses a reserve of up to about 10 MB.
 const reserveRows, reservePerSecond = 10_000, 10
 
 // maxChangeDelay is how long after its arrival a change may still wait for that allowance. The
@@ -39,9 +39,9 @@ func (c *Client) PacePublish(m *Message) *protocol.Error {
 	return a.tooFarAhead(protocol.CodeRateLimited, wait)
 }
 
-// paceChange is like [Client.PacePublish] for a change whose target has been found. Any earlier, a
-// connection could queue thousands while the backlog is still small. The refusal is "unavailable",
-// because after "rate_limited", clients would hold back their new messages, too.
+// paceChange is like [Client.PacePublish] for a change. Call it after the target has been found, or
+// a connection could queue thousands while the backlog is still small. It refuses with
+// "unavailable", because "rate_limited" would make clients hold back their new messages, too.
 func (a *Actions) paceChange(ctx context.Context, change ChangeRequest, mayBlock bool) *protocol.Error {
 	if change.arrived.IsZero() || !a.IsKept(change.Channel) {
 		return nil
