@@ -28,6 +28,8 @@ import (
 type GuardedConn struct {
 	net.Conn
 	reader io.Reader
+	// OnRead is called after each Read with the number of bytes, and may pause the reader. Optional.
+	OnRead func(n int)
 
 	mu      sync.Mutex
 	socket  *Socket
@@ -54,7 +56,13 @@ func (c *GuardedConn) Bind(s *Socket) {
 }
 
 // Read implements [net.Conn] for a single reader.
-func (c *GuardedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
+func (c *GuardedConn) Read(b []byte) (int, error) {
+	n, err := c.reader.Read(b)
+	if n > 0 && c.OnRead != nil {
+		c.OnRead(n)
+	}
+	return n, err
+}
 
 // Write writes to the connection or, after Bind, queues copies of the frames that b completes. It
 // then fails like [Socket.Enqueue], or if b isn't an unmasked WebSocket frame.

@@ -140,7 +140,7 @@ func (srv *Server) accept(
 	if _, ok := wire.(Dialect); ok {
 		opts.SlowFrame = wire.CloseNotice(protocol.CloseTooSlow, TooSlow)
 	}
-	conn, socket, err := srv.upgrade(w, r, opts)
+	conn, socket, err := srv.upgrade(w, r, opts, s.paceRead)
 	if err != nil {
 		srv.opts.Logger.Debug("handshake failed", "address", text(held.Addr()), "error", err)
 		return

@@ -28,8 +28,8 @@ type share struct {
 	queued atomic.Int64
 
 	mu sync.Mutex
-	// bytesPaid and requestsPaid are when these allowances are full again, by the gateway's clock.
-	bytesPaid, requestsPaid time.Duration
+	// These are when each allowance is full again, by the gateway's clock.
+	bytesPaid, readsPaid, requestsPaid time.Duration
 }
 
 // useBytes counts what the client has sent, or has asked for without another limit. It returns how
@@ -40,6 +40,14 @@ func (s *Session) useBytes(n int) (wait time.Duration) {
 	}
 	burst, perSecond := s.server.opts.Actions.PaceBurst()
 	return s.use(&s.share.bytesPaid, n+actions.MessageOverhead, sendersPerMember*burst, sendersPerMember*perSecond)
+}
+
+// paceRead pauses after reading from the socket, at the rate of [Session.useBytes]. That limits
+// what never becomes a message: pongs, empty fragments, and data for a closing connection. The
+// caller must not hold turn.
+func (s *Session) paceRead(n int) {
+	burst, perSecond := s.server.opts.Actions.PaceBurst()
+	s.pace(s.use(&s.share.readsPaid, n, sendersPerMember*burst, sendersPerMember*perSecond))
 }
 
 // paceRequest pauses after a request if the member sends too many. Messages that were accepted

@@ -2,6 +2,7 @@ package session
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"sync"
 	"testing"
@@ -70,6 +71,44 @@ func TestMoreConnectionsGainAMemberNoTime(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFramesWithoutAMessageUseAMembersShare(t *testing.T) {
+	const tabs, each = 20, 30_000 // 3.6 MB in all, at 1.3 MB a second
+	const pong, begin, fragment = "\x8a\x80mask", "\x01\x80mask", "\x00\x80mask"
+	for name, data := range map[string]string{
+		"pongs":           strings.Repeat(pong, each),
+		"empty fragments": begin + strings.Repeat(fragment, each),
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				srv := newOffline(t, func(_ *Options, a *actions.Options) { a.Limits.QueueBytes = 64 << 10 })
+				bob, start := newCaller(t, srv, "bob"), time.Now()
+				var sending sync.WaitGroup
+				for range tabs {
+					eve := newCaller(t, srv, "eve")
+					sending.Go(func() {
+						_, err := eve.conn.NetConn().Write([]byte(data))
+						assert.NoError(t, err)
+					})
+				}
+				bob.ask("ping", "")
+				assert.Equal(t, "1", bob.got(), "others don't wait")
+				sending.Wait()
+				require.WithinRange(t, time.Now(), start.Add(2*time.Second), start.Add(3*time.Second))
+			})
+		})
+	}
+}
+
+func TestDataForAnEventStreamUsesAMembersShare(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, func(_ *Options, a *actions.Options) { a.Limits.QueueBytes = 64 << 10 })
+		stream, start := pipedStream(t, srv, "member=eve").(io.Writer), time.Now()
+		_, err := stream.Write(make([]byte, 1<<20))
+		require.NoError(t, err)
+		require.Greater(t, time.Since(start), 500*time.Millisecond)
+	})
 }
 
 func TestMoreConnectionsGainAMemberNoMemory(t *testing.T) {

@@ -257,6 +257,7 @@ func (s *Session) awaitEnd() {
 		}
 		if n > 0 {
 			s.End(protocol.ClosePolicy, "event streams do not accept requests")
+			s.paceRead(n)
 		}
 	}
 	s.finish()

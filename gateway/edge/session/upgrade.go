@@ -170,9 +170,9 @@ func (srv *Server) identify(r *http.Request) (auth.Identity, *refusal) {
 }
 
 // upgrade completes the handshake and hands the connection's write side to the pool. If it fails,
-// it has already answered the client.
+// it has already answered the client. onRead is that of [fanout.GuardedConn].
 func (srv *Server) upgrade(
-	w http.ResponseWriter, r *http.Request, opts fanout.SocketOptions,
+	w http.ResponseWriter, r *http.Request, opts fanout.SocketOptions, onRead func(n int),
 ) (*websocket.Conn, *fanout.Socket, error) {
 	w, guarded := fanout.GuardHijack(limits.Hijacker{ResponseWriter: w})
 	conn, err := srv.upgrader.Upgrade(w, r, nil)
@@ -186,6 +186,7 @@ func (srv *Server) upgrade(
 		return nil, nil, err
 	}
 	guard.Bind(socket)
+	guard.OnRead = onRead
 	return conn, socket, nil
 }
 
@@ -314,7 +315,7 @@ func (srv *Server) sendCloseNotice(w http.ResponseWriter, r *http.Request, why *
 	srv.closeNotices.Add(1)
 	_, socket, err := srv.upgrade(w, r, fanout.SocketOptions{OnClosed: func(fanout.Reason, error) {
 		srv.closeNotices.Add(-1)
-	}})
+	}}, nil)
 	if err != nil {
 		srv.closeNotices.Add(-1)
 		return
