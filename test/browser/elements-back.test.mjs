@@ -129,3 +129,49 @@ test("a restored page sends its waiting messages before a later page's", async (
   const all = await until(() => texts(channel), ({ length }) => length === 3, 'the messages');
   assert.deepEqual(all.slice(1), ['First', 'Second']);
 });
+
+test("a restored page of the previous member erases neither the next one's draft nor their waiting message", async () => {
+  const { member, channel } = await app.member();
+  await app.site.backend.setMembership(channel, 'zed', {});
+  const prepare = (page) => page.addInitScript(() => {
+    // Otherwise, Chrome drops the page when the next member signs in.
+    BroadcastChannel.prototype.postMessage = () => {};
+    if (performance.getEntriesByType('navigation')[0].type !== 'reload') WebSocket.prototype.send = () => {};
+    addEventListener('pageshow', ({ persisted }) => {
+      if (!persisted) return;
+      globalThis.fetch = () => new Promise(() => {});
+      location.reload(); // as docs/javascript/sign-in.md recommends
+    });
+  });
+  const page = await app.open(member, room(channel), { prepare });
+  page.on('dialog', (dialog) => dialog.accept());
+  await field(page).fill('Previous');
+  await app.site.signIn(page, 'zed');
+  await leave(page, room(channel));
+  await say(page, 'Waiting');
+  await field(page).fill('Next');
+  await page.evaluate('history.back()');
+  await message(page, 'Welcome').waitFor();
+  await hasValue(field(page), 'Next');
+  await until(() => texts(channel), (all) => all.includes('Waiting'), 'the message');
+});
+
+test('a restored page that had been disconnected does not bring back a draft that a later one has sent', async () => {
+  const { member, channel } = await app.member();
+  const prepare = (page) => page.addInitScript(() => { BroadcastChannel.prototype.postMessage = () => {}; });
+  const page = await app.open(member, room(channel), { prepare });
+  await message(page, 'Welcome').waitFor();
+  await field(page).fill('Unfinished');
+  await page.context().clearCookies();
+  await app.site.backend.disconnect(member);
+  await button(page.locator('.starling-composer'), 'Try again').click();
+  await page.getByText('Sign in to chat.').waitFor();
+  await app.site.signIn(page, member);
+  await leave(page, room(channel));
+  await hasValue(field(page), 'Unfinished');
+  await field(page).press('Enter');
+  await until(() => texts(channel), (all) => all.includes('Unfinished'), 'the message');
+  await field(page).fill('Later');
+  await back(page);
+  await hasValue(field(page), 'Later');
+});

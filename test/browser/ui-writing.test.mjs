@@ -225,6 +225,36 @@ test('a chat stays in its room when a client that had given up connects as the s
   await message(page, 'News').waitFor();
 });
 
+test('a draft stays stored while a client that had given up gets no token, until a reload or a sign-out', async () => {
+  const page = await site.open('pam', 'room', { channel: await site.room('Ended', 'pam') });
+  await field(page).fill('Unfinished');
+  async function loseSession() {
+    await joined(page);
+    await page.route('**/token', (route) => route.abort());
+    await site.backend.disconnect('pam');
+    await button(page.locator('.starling-composer'), 'Try again').click();
+    await until(() => field(page).inputValue(), (text) => text === '', 'the draft');
+  }
+  await loseSession();
+  await page.unroute('**/token');
+  await page.reload();
+  await until(() => field(page).inputValue(), (text) => text === 'Unfinished', 'the draft');
+  await loseSession();
+  await page.evaluate('starling.close()');
+  assert.doesNotMatch(await storage(page), /Unfinished/);
+  page.problems = page.problems.filter((text) => !text.startsWith('Failed to load resource'));
+});
+
+test('a sign-out erases the draft of a client that has given up', async () => {
+  const page = await site.open('quin', 'room', { channel: await site.room('Ended', 'quin') });
+  await joined(page);
+  await field(page).fill('Secret');
+  await site.backend.disconnect('quin');
+  await button(page.locator('.starling-composer'), 'Try again').waitFor();
+  await page.evaluate('starling.close()');
+  assert.doesNotMatch(await storage(page), /Secret/);
+});
+
 test('two clients of a page keep their own drafts, and a new client gets nothing of the previous one', async () => {
   const channel = await site.room('Shared', 'hal', 'ida', 'joe');
   const prepare = (page) => page.exposeFunction('tokenOf', (sub) => signToken(process.env.TOKEN_SECRET, { sub }));

@@ -43,6 +43,7 @@ export class Outbox extends Emitter<OutboxEvents> {
     client.on("starling:named", () => this.#identify());
     client.on("reset", () => this.#setMember(""));
     // The Back button can restore a page whose messages a later one has sent.
+    // Other members' messages stay stored, because one of them may be signed in now.
     if (typeof document !== "undefined") globalThis.addEventListener?.("pageshow", ({ persisted }) => {
       if (!persisted) return;
       for (const queue of all.values()) queue.reread();
@@ -100,6 +101,7 @@ export class Outbox extends Emitter<OutboxEvents> {
     if (isClosed) hideOthers("");
     if (member === this.#member) return;
     this.#member = member;
+    if (member) hideOthers(member);
     this.#resume();
     this.#setMember(member);
   }
@@ -111,7 +113,6 @@ export class Outbox extends Emitter<OutboxEvents> {
 
   #resume(): void {
     if (!this.#member) return;
-    hideOthers(this.#member);
     for (const name of channelsOf(this.#member)) Unsent.of(this.#client.channel(name) as Channel).resume();
   }
 

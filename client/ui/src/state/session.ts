@@ -70,7 +70,11 @@ export class Session {
     this.outbox.on("change", () => this.#follow());
     this.outbox.on("sent", (item) => this.#sent(item));
     this.client.on("reset", () => this.#forget());
-    this.client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
+    this.client.on("status", ({ phase }) => {
+      if (phase !== "closed" || !this.#asideOf) return;
+      this.#dropAside();
+      saveWork();
+    });
     for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
     this.#follow();
   }
@@ -107,10 +111,12 @@ export class Session {
   }
 
   #restore(member: string): void {
-    const own = this.#asideOf?.member === member && { drafts: this.aside.get(), ...this.#asideOf };
+    // After the Back button, a later page may have changed what lies aside.
+    const earlier = earlierWork(member);
+    const own = !earlier && this.#asideOf?.member === member && { drafts: this.aside.get(), ...this.#asideOf };
     if (own) this.aside.set([]);
     this.#dropAside();
-    const { drafts = [], changes = [], unlisted = [] } = own || earlierWork(member);
+    const { drafts = [], changes = [], unlisted = [] } = own || earlier || {};
     this.drafts.set(joinDrafts(drafts, this.drafts.get()));
     this.changes.set([...changes.map(interrupted), ...this.changes.get()]);
     this.unlisted.set([...unlisted, ...this.unlisted.get()]);
@@ -134,7 +140,8 @@ export class Session {
     for (const upload of uploads) upload.cancel?.();
     this.infos.set(new Map());
     this.#lastOnSent = undefined;
-    keepWork(this, member);
+    // The work that lies aside stays stored, because its member may have to sign in on another page.
+    if (this.client.status.phase !== "failed") keepWork(this, member);
   }
 
   #dropAside(): void {

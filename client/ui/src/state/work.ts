@@ -89,6 +89,8 @@ let waiting: Map<string, Work> | undefined;
 let known = new Map<string, Work>();
 /** What the storage had when the browser began to keep this page for the Back button. */
 let left: string | undefined;
+/** A restored page stores nothing while it catches up, because the storage may have the next member's work. */
+let isCatchingUp = false;
 
 const workOf = ({ drafts, changes, unlisted }: Session): Work => (
   { drafts: drafts.get().filter(({ isUntouched }) => !isUntouched), changes: changes.get(), unlisted: unlisted.get() });
@@ -131,6 +133,7 @@ function noteLeaving(): void {
 function catchUp({ persisted }: PageTransitionEvent): void {
   if (!persisted || read() === left) return;
   waiting = load();
+  isCatchingUp = true;
   for (const { me, drafts, changes, unlisted } of kept) {
     const work = waiting.get(me.get()) ?? {};
     waiting.delete(me.get());
@@ -138,6 +141,7 @@ function catchUp({ persisted }: PageTransitionEvent): void {
     adopt(changes, work.changes, interrupted);
     adopt(drafts, work.drafts);
   }
+  isCatchingUp = false;
 }
 
 /** Entries that have not changed stay, because only they have their uploads and requests. */
@@ -156,6 +160,7 @@ function merge<T>(stored: readonly T[] = [], before: readonly T[] = [], own: rea
 }
 
 export function saveWork(): void {
+  if (isCatchingUp) return;
   waiting ??= load();
   const own = new Map([...kept].filter(({ me }) => me.get()).map((session) => [session.me.get(), workOf(session)]));
   const [stored, before] = [parse(), known];
@@ -186,8 +191,8 @@ function dismiss(): Map<string, Work> {
   return waiting;
 }
 
-/** Returns a member's work from before a reload, or from the client that a new one replaces. */
-export const earlierWork = (member: string): Work => dismiss().get(member) ?? {};
+/** Returns a member's work from another page of the tab, or from the client that a new one replaces. */
+export const earlierWork = (member: string): Work | undefined => dismiss().get(member);
 
 /** Stores a session's work from now on. It replaces the earlier work of a member. */
 export function keepWork(session: Session, member: string): void {
