@@ -17,9 +17,8 @@ import (
 )
 
 // read handles the client's frames in order until the connection ends. An idle connection waits
-// here, and most of its memory is this goroutine's stack. To keep that at 2 KiB, this function has
-// few variables and no defer, and a new goroutine takes over after anything that needs a deeper
-// stack, because a stack that has grown never shrinks below 4 KiB.
+// here, and its stack is a large part of its memory. To keep that at 4 KiB, a new goroutine takes
+// over after anything that needs a deeper stack, because only garbage collections shrink a stack.
 func (s *Session) read() {
 	for {
 		kind, reader, err := s.conn.NextReader()
