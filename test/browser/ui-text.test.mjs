@@ -104,8 +104,8 @@ test('a slow findPeople does not get the sentence after a name', async () => {
   await field(page).pressSequentially('@Lee my password');
   await page.evaluate(() => globalThis.answer());
   await field(page).pressSequentially(' @K');
-  await page.getByRole('option').nth(1).waitFor();
-  assert.deepEqual(await page.evaluate(() => [...new Set(globalThis.queries)]), ['', 'L', 'Le', 'Lee', 'Lee ', 'K']);
+  const queries = await until(() => page.evaluate(() => globalThis.queries), (all) => all.includes('K'), 'the last query');
+  assert.deepEqual([...new Set(queries)], ['', 'L', 'Le', 'Lee', 'Lee ', 'K']);
 });
 
 test('lists and quotes have their marks on the side where their text begins', async () => {

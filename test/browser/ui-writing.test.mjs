@@ -202,6 +202,8 @@ test('a draft is shown and stored once there is a token, although no gateway ans
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 60_000);
   await page.reload();
+  // Preact's effects need frames, but the attempt to connect must not time out.
+  for (let frames = 0; frames < 50 && await field(page).inputValue() === ''; frames++) await page.clock.runFor(16);
   await until(() => field(page).inputValue(), (text) => text === 'Before', 'the draft');
   await field(page).fill('After');
   assert.match(await storage(page), /After/);
@@ -218,6 +220,7 @@ test('a chat stays in its room when a client that had given up connects as the s
   await button(page.locator('.starling-composer'), 'Try again').click();
   await until(() => field(page).inputValue(), (text) => text === 'Unfinished', 'the draft');
 
+  await joined(page);
   await site.backend.disconnect('kim');
   await site.backend.setMembership(latest, 'lou', {});
   await site.signIn(page, 'lou');
