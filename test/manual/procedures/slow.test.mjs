@@ -30,11 +30,12 @@ async function accepts(site, gateway, key) {
 }
 
 /** Stops the traffic and all gateways, does something, and starts them again. Open pages stay. */
-async function whileStopped(site, act) {
+async function whileStopped(site, act, { causesGap = false } = {}) {
   await site.traffic.stop();
   await Promise.all(site.gateways.list.map((gateway) => site.stop(gateway)));
   await act();
   await Promise.all(site.gateways.list.map((gateway) => site.launch(gateway)));
+  if (causesGap) await site.traffic.awaitGaps();
   site.traffic.resume();
 }
 
@@ -206,7 +207,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     await whileStopped(site, async () => {
       await site.sh(restore);
       Object.assign(traffic, { messages, files, members: new Map(unchanged) });
-    });
+    }, { causesGap: true });
     await traffic.verify();
     assert.equal(await site.database.sql(`SELECT count(*) FROM starling.messages WHERE mid = '${mid}'`), "0");
   });

@@ -34,7 +34,8 @@ export class Traffic {
   async start() {
     for (const member of ["ann", "ben"]) {
       await this.#site.backend().addMembership(ROOM, member);
-      const page = { room: this.#site.connect(member).channel(ROOM), received: [] };
+      const page = { room: this.#site.connect(member).channel(ROOM), received: [], gaps: 0 };
+      page.room.on("gap", () => page.gaps++);
       page.room.on("message", ({ text }) => page.received.push(text));
       await page.room.join();
       this.#pages.push(page);
@@ -53,6 +54,11 @@ export class Traffic {
   async stop() {
     this.#isRunning = false;
     await this.#loop;
+  }
+
+  /** Waits until each page is back with a gap, which would hide the messages that are written until then. */
+  async awaitGaps() {
+    await until(() => this.#pages.every(({ room, gaps }) => gaps > 0 && room.state === "joined"), "each page's gap");
   }
 
   /** Waits for whole rounds. In two, each gateway does everything once. */
