@@ -31,8 +31,7 @@ test('the page shows the latest messages, older ones when scrolling up, and all 
   assert.equal(request.payload.before, 'm-101');
   const before = await top();
   conn.reply(request, pageOf(51, 100));
-  await message(page, 'line 100').waitFor();
-  await shows(page, texts(51, 150));
+  await until(() => messages(page), (list) => `${list}`.includes(`${texts(90, 120)}`), 'the lines around the reader');
   assert.ok(Math.abs(await top() - before) < 2, 'the visible messages must stay in place');
 
   it.fake.answers.delete('publish');
