@@ -161,6 +161,7 @@ test('a hidden room reads nothing, and is shown at its latest message or where t
   }
 
   await toggle();
+  await frames(page); // the list returns to its place when it is shown
   const row = message(page, 'No. 30:');
   await row.evaluate((node) => node.scrollIntoView({ block: 'center' }));
   await button(page, 'Latest messages').waitFor();
