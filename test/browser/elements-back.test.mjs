@@ -137,11 +137,7 @@ test("a restored page of the previous member erases neither the next one's draft
     // Otherwise, Chrome drops the page when the next member signs in.
     BroadcastChannel.prototype.postMessage = () => {};
     if (performance.getEntriesByType('navigation')[0].type !== 'reload') WebSocket.prototype.send = () => {};
-    addEventListener('pageshow', ({ persisted }) => {
-      if (!persisted) return;
-      globalThis.fetch = () => new Promise(() => {});
-      location.reload(); // as docs/javascript/sign-in.md recommends
-    });
+    addEventListener('pagehide', () => { globalThis.fetch = () => new Promise(() => {}); });
   });
   const page = await app.open(member, room(channel), { prepare });
   page.on('dialog', (dialog) => dialog.accept());
@@ -150,9 +146,13 @@ test("a restored page of the previous member erases neither the next one's draft
   await leave(page, room(channel));
   await say(page, 'Waiting');
   await field(page).fill('Next');
-  await page.evaluate('history.back()');
+  await back(page);
+  await hasValue(field(page), '');
+  await field(page).fill('Before the token');
+  await page.reload();
   await message(page, 'Welcome').waitFor();
   await hasValue(field(page), 'Next');
+  assert.doesNotMatch(await page.evaluate('JSON.stringify(sessionStorage)'), /Before the token|Previous/);
   await until(() => texts(channel), (all) => all.includes('Waiting'), 'the message');
 });
 

@@ -89,8 +89,8 @@ let waiting: Map<string, Work> | undefined;
 let known = new Map<string, Work>();
 /** What the storage had when the browser began to keep this page for the Back button. */
 let left: string | undefined;
-/** A restored page stores nothing while it catches up, because the storage may have the next member's work. */
-let isCatchingUp = false;
+/** Other members' work that a restored page has found. It stays stored, because one of them may be signed in now. */
+let found = new Map<string, Work>();
 
 const workOf = ({ drafts, changes, unlisted }: Session): Work => (
   { drafts: drafts.get().filter(({ isUntouched }) => !isUntouched), changes: changes.get(), unlisted: unlisted.get() });
@@ -133,7 +133,8 @@ function noteLeaving(): void {
 function catchUp({ persisted }: PageTransitionEvent): void {
   if (!persisted || read() === left) return;
   waiting = load();
-  isCatchingUp = true;
+  found = new Map(waiting);
+  for (const { me } of kept) found.delete(me.get());
   for (const { me, drafts, changes, unlisted } of kept) {
     const work = waiting.get(me.get()) ?? {};
     waiting.delete(me.get());
@@ -141,7 +142,6 @@ function catchUp({ persisted }: PageTransitionEvent): void {
     adopt(changes, work.changes, interrupted);
     adopt(drafts, work.drafts);
   }
-  isCatchingUp = false;
 }
 
 /** Entries that have not changed stay, because only they have their uploads and requests. */
@@ -160,17 +160,18 @@ function merge<T>(stored: readonly T[] = [], before: readonly T[] = [], own: rea
 }
 
 export function saveWork(): void {
-  if (isCatchingUp) return;
   waiting ??= load();
   const own = new Map([...kept].filter(({ me }) => me.get()).map((session) => [session.me.get(), workOf(session)]));
+  if (own.size === 0) found.clear();
   const [stored, before] = [parse(), known];
-  const members = [...own].map(([member, { drafts, changes, unlisted }]) => {
+  const merged = [...own].map(([member, { drafts, changes, unlisted }]) => {
     const [theirs, old] = [stored.get(member), before.get(member)];
     return [member, {
       drafts: merge(theirs?.drafts, old?.drafts, drafts), changes: merge(theirs?.changes, old?.changes, changes),
       unlisted: merge(theirs?.unlisted, old?.unlisted, unlisted),
     }];
   });
+  const members = [...found, ...merged];
   try {
     sessionStorage.removeItem(NAME); // If the storage is full, an older state would be wrong.
     if (members.length > 0) sessionStorage.setItem(NAME, JSON.stringify({ members }));
@@ -192,7 +193,10 @@ function dismiss(): Map<string, Work> {
 }
 
 /** Returns a member's work from another page of the tab, or from the client that a new one replaces. */
-export const earlierWork = (member: string): Work | undefined => dismiss().get(member);
+export function earlierWork(member: string): Work | undefined {
+  found.clear();
+  return dismiss().get(member);
+}
 
 /** Stores a session's work from now on. It replaces the earlier work of a member. */
 export function keepWork(session: Session, member: string): void {
