@@ -57,16 +57,17 @@ func (p *pool) add(connections int) *corev1.Pod {
 	}
 	gateway.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = p.revision
 	require.NoError(p.t, api.Create(p.t.Context(), gateway))
+	p.pods = append(p.pods, gateway)
 	setStatus(p.t, gateway, func() {
 		gateway.Status = running(address)
 		gateway.Status.Conditions[0].LastTransitionTime = metav1.Now()
+		// It must respond before it is ready, or the operator may take it for lost.
+		p.report(gateway, connections)
 	})
 	p.t.Cleanup(func() {
 		_ = api.Delete(context.Background(), gateway, client.GracePeriodSeconds(0))
 		p.release(context.Background(), gateway)
 	})
-	p.pods = append(p.pods, gateway)
-	p.report(gateway, connections)
 	return gateway
 }
 
