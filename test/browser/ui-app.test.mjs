@@ -94,6 +94,7 @@ test('the app switches features off, and pauses read marks', async () => {
   await offers('Reply in a thread');
   await field(page).press('ArrowUp');
   await button(page, 'Settings').click();
+  await page.getByRole('dialog').waitFor();
   assert.deepEqual(await buttons(page.getByRole('dialog')), ['Members']);
   await page.keyboard.press('Escape');
   assert.equal(await button(page, 'Hidden chats').or(field(page, 'Edit the message')).count(), 0);
