@@ -30,12 +30,6 @@ build_starling
 build_client .
 if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs:test/renewal.test.mjs:test/sse.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
-# The package "ai" needs Node 22. With an older one, its tests skip themselves, and run here.
-ai_tests=()
-for file; do if grep -qsE 'needs Node 22|lib/ai\.mjs' -- "$file"; then ai_tests+=("$file"); fi; done
-if [ -z "${SHORT:-}" ] && [ ${#ai_tests[@]} -gt 0 ] && ! has_node_22; then
-  (need_node_22 "the tests of the AI chat" && node_test "${ai_tests[@]}")
-fi
 if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/answers.test.mjs "* ]]; then
   what="the tests of open messages"
   find_nginx

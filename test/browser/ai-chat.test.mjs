@@ -2,9 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { isDeepStrictEqual, promisify } from 'node:util';
-import WebSocket from 'ws';
 import { PATIENCE_MS, launch, newPage, screenshot, until } from './lib/browser.mjs';
 import { lowContrast, sticksOut } from './lib/layout.mjs';
 import { HOST } from './lib/page.mjs';
@@ -17,15 +19,16 @@ const PASSWORD = 'a long password';
 const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 const ESSAY = /^Starlings fly .* like a wave\. 🐦\n\nThis answer .* keeps the text that it had\.$/s;
 
-describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, () => {
-  let browser, program, Starling;
+describe('the AI chat', () => {
+  let browser, program, Starling, data;
   let seen = 0;
   const pages = [];
 
   before(async () => {
+    data = mkdtempSync(join(tmpdir(), 'starling-ai-'));
     program = new Program('node', ['start.mjs'], {
       cwd: EXAMPLE,
-      env: { ...process.env, HOST, PATH: process.env.AI_CHAT_PATH, AI_GATEWAY_API_KEY: '' },
+      env: { ...process.env, HOST, DATA: data, AI_GATEWAY_API_KEY: '' },
     });
     ({ Starling } = await import('../../client/js/dist/esm/index.js'));
     browser = await launch();
@@ -34,6 +37,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
   after(async () => {
     await browser?.close();
     assert.deepEqual(await program?.stop(), { code: 0, signal: null }, program?.output);
+    rmSync(data, { recursive: true });
   });
   afterEach(async () => {
     seen = program.output.length;
@@ -68,7 +72,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
   /** Returns all that the gateways have of a page's chat, and of the list of chats, as text. */
   async function stored(page, id = page.url().split('#')[1]) {
     const get = async (path) => (await page.request.get(`${ORIGIN}/api/${path}`)).json();
-    const client = new Starling(`ws://${HOST}:8080/ws`, { getToken: () => get('token'), WebSocket });
+    const client = new Starling(`ws://${HOST}:8080/ws`, { getToken: () => get('token') });
     const user = await get('session');
     const read = async (name) => {
       await client.channel(name).join({ presence: 'none' });
@@ -351,8 +355,8 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     const code = `const [{ backend }, { listChat }] = [await import("./services.ts"), await import("./chats.ts")];
       backend.history = async (_, query) => (console.log(query.about), { messages: [{ payload: "mid" }], next: "more" });
       await listChat("sue", "this", "Why?", false)`;
-    const env = { PATH: process.env.AI_CHAT_PATH, HOST, STARLING_URL: `http://${HOST}:8080`, STARLING_KEY: 'k'.repeat(32), SECRET: '' };
-    const args = ['--experimental-strip-types', '--input-type=module', '--eval', code];
+    const env = { PATH: process.env.PATH, HOST, STARLING_URL: `http://${HOST}:8080`, STARLING_KEY: 'k'.repeat(32), SECRET: '' };
+    const args = ['--input-type=module', '--eval', code];
     const { stdout } = await promisify(execFile)('node', args, { cwd: EXAMPLE, env });
     assert.equal(stdout, 'this\n');
   });

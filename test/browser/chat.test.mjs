@@ -12,7 +12,7 @@ test('a message is shown immediately, and marked when the gateway has accepted i
   const { page, conn } = await it.joined();
   await say(page, '  hello  ');
   const publish = await conn.received('publish');
-  assert.deepEqual(publish.payload.payload, { text: 'hello' });
+  assert.deepEqual(publish.payload.payload, { text: '  hello' });
   assert.equal(publish.payload.type, 'message');
   await own(page, 'sending').waitFor();
   conn.reply(publish, { mid: 'm-1' });

@@ -21,6 +21,19 @@ const CASES = {
     const getToken = ({ reason, signal }) => fetch(`/token?member=${reason}`, { signal }).then((res) => res.text());
     return (await it.online(it.client({ getToken }))).memberId;
   }, 'connect'],
+  'Options.storage': [async () => {
+    const items = new Map();
+    const storage = {
+      getItem: async (key) => items.get(key) ?? null,
+      setItem: async (key, value) => void items.set(key, value),
+      removeItem: async (key) => void items.delete(key),
+    };
+    const offline = it.as('ann', { member: 'ann', storage }, '/ws');
+    offline.on('error', () => {});
+    new it.MessageList(offline.channel(it.name), { ordered: true }).send('m', 'waiting');
+    await it.until(() => [...items.values()].join().includes('waiting'));
+    return Object.values(localStorage).filter((text) => text.includes('waiting')).length;
+  }, 0],
   'Options.WebSocket': [async () => {
     const Given = WebSocket;
     delete globalThis.WebSocket;
@@ -35,7 +48,6 @@ const CASES = {
   }, [{ payload: 'hello', errors: [] }, true]],
   'Options.backoff Options.backoff.firstMs Options.backoff.maxMs Options.random': [
     () => it.waits({ backoff: { firstMs: 40, maxMs: 100 }, random: () => 0.5 }), [20, 40, 50]],
-  'Options.backoff.mostMs': [() => it.waits({ backoff: { mostMs: 30 }, random: () => 1 }), [30, 30, 30]],
   'Options.maxQueued Options.publishTimeoutMs PublishOptions.timeoutMs': [async () => {
     const room = it.as('ann', { maxQueued: 2, publishTimeoutMs: 20 }, '/ws').channel(it.name);
     room.client.on('error', () => {});

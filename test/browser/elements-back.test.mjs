@@ -78,7 +78,7 @@ test('a restored page does not bring back a failed message that a later one has 
   await button(page, 'Discard').click();
   await back(page);
   await gone(message(page, 'Oops'));
-  assert.doesNotMatch(await page.evaluate('JSON.stringify(sessionStorage)'), /Oops/);
+  assert.doesNotMatch(await page.evaluate('JSON.stringify([sessionStorage, localStorage])'), /Oops/);
 });
 
 test('a restored page makes no waiting edit or deletion that a later one has replaced or given up', async () => {
@@ -130,12 +130,10 @@ test("a restored page sends its waiting messages before a later page's", async (
   assert.deepEqual(all.slice(1), ['First', 'Second']);
 });
 
-test("a restored page of the previous member erases neither the next one's draft nor their waiting message", async () => {
+test("a restored page of the previous member shows nothing, and erases neither the next one's draft nor their waiting message", async () => {
   const { member, channel } = await app.member();
   await app.site.backend.setMembership(channel, 'zed', {});
   const prepare = (page) => page.addInitScript(() => {
-    // Otherwise, Chrome drops the page when the next member signs in.
-    BroadcastChannel.prototype.postMessage = () => {};
     if (performance.getEntriesByType('navigation')[0].type !== 'reload') WebSocket.prototype.send = () => {};
     addEventListener('pagehide', () => { globalThis.fetch = () => new Promise(() => {}); });
   });
@@ -147,19 +145,17 @@ test("a restored page of the previous member erases neither the next one's draft
   await say(page, 'Waiting');
   await field(page).fill('Next');
   await back(page);
-  await hasValue(field(page), '');
-  await field(page).fill('Before the token');
+  assert.deepEqual([await field(page).count(), await page.getByText('Welcome').count()], [0, 0]);
   await page.reload();
   await message(page, 'Welcome').waitFor();
   await hasValue(field(page), 'Next');
-  assert.doesNotMatch(await page.evaluate('JSON.stringify(sessionStorage)'), /Before the token|Previous/);
+  assert.doesNotMatch(await page.evaluate('JSON.stringify([sessionStorage, localStorage])'), /Previous/);
   await until(() => texts(channel), (all) => all.includes('Waiting'), 'the message');
 });
 
 test('a restored page that had been disconnected does not bring back a draft that a later one has sent', async () => {
   const { member, channel } = await app.member();
-  const prepare = (page) => page.addInitScript(() => { BroadcastChannel.prototype.postMessage = () => {}; });
-  const page = await app.open(member, room(channel), { prepare });
+  const page = await app.open(member, room(channel));
   await message(page, 'Welcome').waitFor();
   await field(page).fill('Unfinished');
   await page.context().clearCookies();

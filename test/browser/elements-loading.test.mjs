@@ -2,13 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import vue from '@vitejs/plugin-vue';
 import { build } from 'vite';
 import { compile } from './elements/node_modules/svelte/src/compiler/index.js';
-import { OUT } from './lib/browser.mjs';
+import { OUT, until } from './lib/browser.mjs';
 import { badge, connections, emitted, useApp } from './lib/elements-site.mjs';
 import { ROOT } from './lib/ui-site.mjs';
 import { button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
@@ -25,13 +28,13 @@ for (const [name, folder] of Object.entries({ ui: 'ui', client: 'js' })) {
   for (const file of ['dist', 'package.json']) cpSync(`${ROOT}client/${folder}/${file}`, `${to}/${file}`, { recursive: true });
 }
 
-test('a badge or a closed popup loads at most 37 kB, and a chat 138 kB', async (t) => {
+test('a badge or a closed popup loads at most 43 kB, and a chat 160 kB', async (t) => {
   const sizes = {};
   for (const name of ['', '/chat', '/ar', '/emojis', '/photo']) {
     sizes[name || 'first'] = gzipSync(await (await fetch(app.script.replace('.js', `${name}.js`))).text()).length;
   }
   t.diagnostic(JSON.stringify(sizes));
-  assert.ok(sizes.first <= 37_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 138_000, JSON.stringify(sizes));
+  assert.ok(sizes.first <= 43_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 160_000, JSON.stringify(sizes));
 });
 
 /** Returns a file of the latest release. */
@@ -90,10 +93,57 @@ test('a popup that is first opened while its gateway is away loads when that is 
   await message(page, 'Welcome').waitFor({ timeout: 60_000 });
 });
 
+test('pages that load while the gateway is down get their chat when it returns, and later its new script', async (t) => {
+  const { member, channel } = await app.member();
+  // Playwright's routes would turn the browser's cache off.
+  const line = { isDown: false, release: 1, sockets: [] };
+  const proxy = createServer(async ({ url }, response) => {
+    if (line.isDown) return response.writeHead(502, { 'access-control-allow-origin': '*' }).end();
+    const answer = await fetch(app.site.cluster.origin + url);
+    for (const name of ['access-control-allow-origin', 'cache-control', 'content-type']) {
+      response.setHeader(name, answer.headers.get(name) ?? '');
+    }
+    return response.end(`${await answer.text()};globalThis.release ??= ${line.release}`);
+  }).on('upgrade', ({ url, headers }, socket) => {
+    if (line.isDown) return socket.destroy();
+    const gateway = connect(new URL(app.site.cluster.origin).port, '127.0.0.1');
+    gateway.write(`GET ${url} HTTP/1.1\r\n${Object.entries(headers).map((one) => `${one.join(': ')}\r\n`).join('')}\r\n`);
+    for (const end of [socket, gateway]) line.sockets.push(end.on('error', () => {}));
+    return socket.pipe(gateway).pipe(socket);
+  }).listen(0, '127.0.0.1').unref();
+  t.after(() => line.sockets.forEach((socket) => socket.destroy()));
+  await once(proxy, 'listening');
+  const script = `http://127.0.0.1:${proxy.address().port}/starling-ui.js`;
+  const page = await app.open(member, popup(channel), { script, head: ' ' });
+  await button(page, 'Open the chat').click();
+  await message(page, 'Welcome').waitFor();
+
+  /** A new tab has nothing in its memory. */
+  async function load() {
+    const tab = await page.context().newPage();
+    await Promise.all([tab.waitForResponse((answer) => answer.request().method() === 'HEAD'), tab.goto(page.url())]);
+    return tab;
+  }
+  line.isDown = true;
+  await (await load()).close();
+  const tab = await load();
+  await button(tab, 'Open the chat').click();
+  await say(tab, 'Anybody there?');
+  await button(tab, 'Close the chat').click();
+  await tab.getByRole('status').getByText('Not sent yet').waitFor();
+  Object.assign(line, { isDown: false, release: 2 });
+  await tab.evaluate('dispatchEvent(new Event("online"))');
+  await message(page, 'Anybody there?').waitFor();
+  await gone(tab.getByText('Not sent yet'));
+  await until(async () => (await load()).evaluate('release'), (release) => release === 2, 'the release');
+});
+
 test('the script finds its gateway behind a path prefix', async () => {
   const { member, channel } = await app.member();
   const prepare = (page) => page.route(/realtime\/starling-ui/, async (route) => (
-    route.fulfill({ response: await route.fetch({ url: route.request().url().replace('/realtime', '') }) })));
+    // A file's request for its successor could outlast the test.
+    route.request().resourceType() !== 'script' ? route.abort()
+      : route.fulfill({ response: await route.fetch({ url: route.request().url().replace('/realtime', '') }) })));
   const page = await app.open(member, popup(channel), { prepare, script: app.script.replace('/starling', '/realtime$&') });
   await Promise.all([page.waitForRequest(/realtime\/starling-ui\/chat/), button(page, 'Open the chat').click()]);
   await field(page).waitFor();

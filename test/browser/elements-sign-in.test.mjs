@@ -12,7 +12,7 @@ const app = useApp();
 const CHAT = '<starling-chat token-url="/token"></starling-chat>';
 const BADGE = '<starling-badge token-url="/token"></starling-badge>';
 const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
-const stored = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const forgets = (page) => until(() => stored(page), (all) => !all.includes('Secret'), 'the storage');
 
 async function draft(page) {
@@ -89,12 +89,38 @@ test('a failing token route signs nobody out, and is asked again', async () => {
   await signedOut(page);
 });
 
+test('the chat works where storage is denied, as in Firefox with cookies blocked', async () => {
+  const prepare = (page) => page.addInitScript(() => {
+    const get = () => { throw new DOMException('The operation is insecure.', 'SecurityError'); };
+    for (const name of ['localStorage', 'sessionStorage', 'BroadcastChannel']) Object.defineProperty(globalThis, name, { get });
+  });
+  const page = await app.open((await app.member()).member, CHAT, { prepare });
+  await say(page, 'Hello');
+  await emitted(page, 'sent');
+});
+
 test('a window that stays visible notices a sign-out when it gets the focus', async () => {
   const page = await app.open((await app.member()).member, CHAT);
   await message(page, 'Welcome').waitFor();
   await page.context().clearCookies();
   await page.evaluate('dispatchEvent(new Event("focus"))');
   await signedOut(page);
+});
+
+test('another tab\'s sign-in hides the chat while the token route fails, and a page that names its member stays theirs', async () => {
+  const [ann, cy] = [await app.member('Private'), await app.member('Public')];
+  const page = await app.open(ann.member, CHAT);
+  const [named, other] = [await page.context().newPage(), await page.context().newPage()];
+  await named.goto(app.site.origin + app.add(CHAT.replace('>', ` member="${ann.member}">`)));
+  for (const tab of [page, named]) await message(tab, 'Private').waitFor();
+  await page.route('**/token', (route) => route.fulfill({ status: 500 }));
+  await app.site.signIn(page, cy.member);
+  await other.goto(page.url());
+  await Promise.all([signedOut(named), gone(field(page)), gone(message(page, 'Private')), connections(page, 0)]);
+  await page.unrouteAll();
+  await page.evaluate('dispatchEvent(new Event("focus"))');
+  await message(page, 'Public').waitFor();
+  assert.equal(await named.getByText('Public').count(), 0);
 });
 
 for (const who of ['the chat', 'the member']) {

@@ -39,6 +39,7 @@ test("messages stay unread behind Bootstrap's modal, but not beside a banner tha
   const { member, channel } = await app.member();
   const banner = '<div role="dialog" aria-modal="true" class="fixed-bottom">We use cookies.</div>';
   const page = await app.open(member, modal('') + CHAT + banner, { head: BOOTSTRAP });
+  await field(page).click();
   await isRead(member, channel);
   await button(page, 'Open').click();
   await button(page, 'Done').waitFor();

@@ -9,7 +9,7 @@ import { act, audit, button, field, gone, joined, message, say } from './lib/ui-
 const app = useApp();
 const HOUR = 3_600_000;
 const element = (kind, channel) => `<starling-${kind} token-url="/token" channel="${channel}"></starling-${kind}>`;
-const stored = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const navigate = (page) => page.evaluate('history.pushState(null, "", location.href)');
 const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
 const wouldAsk = (page) => page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
@@ -58,7 +58,13 @@ for (const [name, end] of Object.entries({
     await page.reload();
     await hasValue(field(page), '');
   },
-  'another member': async (page) => app.site.signIn(page, (await app.member()).member),
+  'an hour with another member': async (page) => {
+    await app.site.signIn(page, (await app.member()).member);
+    await hasValue(field(page), '');
+    assert.equal(await page.getByText('Secret').count(), 0);
+    await page.clock.setSystemTime(Date.now() + HOUR + 60_000);
+    await navigate(page);
+  },
   'signOut()': (page) => app.call(page, 'signOut'),
 })) {
   test(`hidden work is erased after ${name}`, async () => {
@@ -113,30 +119,19 @@ test('the browser asks before a link ends an upload, and the closed popup then s
   await gone(notice);
 });
 
-test('a duplicated tab does not send a message again, although gateways have forgotten its key', async () => {
+test("a closed tab's messages are sent in order by one of the next two", async () => {
   const { page, sent, up } = await offline();
-  await say(page, 'Only once');
-  const copy = await until(() => stored(page), (all) => all.includes('Only once'), 'the storage');
+  for (const text of ['One', 'Two']) await say(page, text);
+  const [context, address] = [page.context(), page.url()];
+  await page.close();
+  const tabs = [await context.newPage(), await context.newPage()];
+  for (const tab of tabs) await tab.goto(address).then(() => message(tab, 'Two').waitFor());
+  await say(tabs[1], 'Three');
   up();
-  await until(sent, ({ length }) => length > 0, 'the message');
-  await until(() => stored(page), (all) => !all.includes('Only once'), 'the storage');
-
-  const other = await page.context().newPage();
-  await other.addInitScript((json) => {
-    Object.assign(sessionStorage, JSON.parse(json));
-    const { send } = WebSocket.prototype;
-    globalThis.written = [];
-    WebSocket.prototype.send = function record(text) {
-      globalThis.written.push(text);
-      return send.call(this, text);
-    };
-  }, copy);
-  await other.goto(page.url());
-  await say(other, 'Later');
-  assert.deepEqual(await until(sent, ({ length }) => length > 1, 'the messages'), ['Only once', 'Later']);
-  const published = (await other.evaluate('written')).filter((text) => text.includes('"publish"'));
-  assert.deepEqual(published.map((text) => JSON.parse(text).payload.payload.text), ['Later']);
-  assert.doesNotMatch(await other.evaluate(() => JSON.stringify(localStorage)), /Only once/);
+  for (const tab of tabs) await tab.evaluate('dispatchEvent(new Event("online"))');
+  await until(() => stored(tabs[0]), (all) => !all.includes('unsent'), 'the storage');
+  assert.deepEqual(await sent(), ['One', 'Two', 'Three']);
+  for (const tab of tabs) await until(() => message(tab, 'Two').count(), (count) => count === 1, 'one row');
 });
 
 /** Opens an element whose line is cut from `down` until `up`. */

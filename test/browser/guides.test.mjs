@@ -165,6 +165,8 @@ test('a support desk', async (t) => {
     await screenshot(visitor, 'guide-visitor');
     assert.deepEqual(await visitor.context().cookies(), []);
     const shipping = await ask(visitor, 'Shipping', 'Do you ship to Oslo?');
+    assert.equal(await visitor.locator('input[type=file]').count(), 0, 'guests get no files');
+    assert.ok(await cleo.locator('input[type=file]').count() > 0, 'customers do');
     await queueHas(shipping, 'Guest, waiting, unassigned');
     await ben.reload();
     await act(ben, 'Shipping', 'Take');

@@ -155,7 +155,7 @@ test('the page gives up on a gateway that accepts connections but sends no welco
   await page.clock.runFor(1_100);
   await it.fake.conn(1);
   it.fake.answers.add('welcome');
-  await page.clock.runFor(6_000);
+  await page.clock.runFor(5_000 + 2_000); // the timeout, and the longest backoff
   await it.fake.conn(2);
   await connected(page);
 });

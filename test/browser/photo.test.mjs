@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import {
   exif, pngChunk, SECRET, taggedAvif, taggedJpeg, taggedPng, taggedWebp,
-} from '../../client/ui/test/lib/pictures.mjs';
+} from '../../client/js/test/lib/pictures.mjs';
 import { launch, newPage } from './lib/browser.mjs';
 
 let browser, page;

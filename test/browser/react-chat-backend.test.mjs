@@ -12,7 +12,7 @@ const { EXAMPLE, call, connect, createRoom, databaseUrl, download, get, secrets,
 
 async function runInBackend(code) {
   const env = { ...process.env, ...secrets(), DATABASE_URL: databaseUrl(), STARLING_URL: `http://${HOST}:8080` };
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', `${code}; process.exit()`];
+  const args = ['--input-type=module', '--eval', `${code}; process.exit()`];
   return (await promisify(execFile)('node', args, { cwd: EXAMPLE, env })).stdout;
 }
 
@@ -55,6 +55,17 @@ test('only the owner deletes the messages of others and silences them, and title
   assert.deepEqual(await roomsOf(cy), ['Ben member', 'General member', 'Results moderator']);
 });
 
+test('the silenced invite nobody, and only the owner lets those return who were removed or silenced', async () => {
+  const [pia, quin, rob, sam] = [await signIn('Pia'), await signIn('Quin'), await signIn('Rob'), await signIn('Sam')];
+  const channel = await createRoom('Club', pia, quin, rob, sam);
+  const change = async (by, { id }, how) => (await call(by, 'members', { channel, person: id, ...how })).status();
+  await change(pia, sam, { remove: true });
+  await change(pia, quin, { silenced: true });
+  assert.deepEqual([await change(quin, { id: 'sample-ada' }), await change(quin, sam), await change(rob, sam)], [403, 403, 403]);
+  await change(quin, quin, { remove: true });
+  assert.deepEqual([await change(rob, quin), await change(pia, quin), await change(rob, { id: 'sample-ada' })], [403, 200, 200]);
+});
+
 test('a database from before roles keeps its titles, owners and muted rooms', async () => {
   const [dan, eve] = [await signIn('Dan'), await signIn('Eve')];
   const channel = await createRoom('Old', dan, eve);
@@ -68,9 +79,8 @@ test('a database from before roles keeps its titles, owners and muted rooms', as
   assert.deepEqual(await roomsOf(dan), ['Eve member', 'General member', 'Old member muted']);
   assert.deepEqual(await roomsOf(eve), ['Dan member', 'General member', 'Old moderator']);
 
-  // The earlier version still finds its tables, and later starts undo nothing that has changed since.
-  await sql(`SELECT owner FROM chat_rooms, chat_mutes;
-    SELECT starling.update_member(channel, member, muted => false, role => CASE member WHEN '${dan.id}' THEN 'moderator' ELSE 'member' END)
+  // Later starts undo nothing that has changed since.
+  await sql(`SELECT starling.update_member(channel, member, muted => false, role => CASE member WHEN '${dan.id}' THEN 'moderator' ELSE 'member' END)
     FROM starling.memberships WHERE channel = '${channel}'`);
   await runInBackend('await (await import("./backend/schema.ts")).createTables()');
   assert.deepEqual(await roomsOf(dan), ['Eve member', 'General member', 'Old moderator']);

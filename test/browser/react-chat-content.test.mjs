@@ -46,7 +46,7 @@ async function webhook(events) {
 /** Runs TypeScript beside the backend, with its variables, and returns what it prints. */
 async function runInBackend(code) {
   const env = { ...process.env, ...secrets(), DATABASE_URL: databaseUrl(), STARLING_URL: `http://${HOST}:8080` };
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', `${code}; process.exit()`];
+  const args = ['--input-type=module', '--eval', `${code}; process.exit()`];
   return (await promisify(execFile)('node', args, { cwd: EXAMPLE, env })).stdout;
 }
 
@@ -176,7 +176,7 @@ test('the files of an earlier version reach the members of their room, and only 
   await (await join(t, ben, channel)).publish('message', { text: 'Mine', files: [picture, notes] });
   await room.edit(mid, { text: 'Only one', files: [picture] });
   await until(() => status(ben, notes), (code) => code === 404, 'the dropped file');
-  const [cleanUp] = readFileSync(new URL('README.md', EXAMPLE), 'utf8').match(/DELETE FROM chat_files[^`]+/);
+  const [cleanUp] = readFileSync(new URL('backend/old-data/README.md', EXAMPLE), 'utf8').match(/DELETE FROM chat_files[^`]+/);
   assert.deepEqual(await sql(`${cleanUp} RETURNING name`), [{ name: 'b.html' }]);
   await call(ada, 'members', { channel, person: ben.id, remove: true });
   assert.deepEqual([await status(ada, picture), await status(ben, picture)], [200, 404]);
@@ -345,7 +345,6 @@ test('a database of an earlier version gets what it lacks, and loses its rooms f
   await sql(`SELECT starling.remove_member('chat:present', $1), starling.add_member('chat:online', $1),
     starling.add_member('chat:activity:' || $1, $1)`, old.id);
   await runInBackend('await (await import("./backend/schema.ts")).createTables()');
-  // Without "chat:online", the earlier version adds both again.
   const rooms = await sql('SELECT channel FROM starling.memberships WHERE member = $1', old.id);
   assert.deepEqual(rooms.map((room) => room.channel).sort(), [channel, 'chat:general', 'chat:present'].sort());
 

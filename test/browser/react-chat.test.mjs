@@ -73,14 +73,22 @@ test('three people: a private room appears with an invitation, and disappears wi
 
   await button(ada, 'Invite').click();
   const change = (name, action) => button(ada.getByRole('dialog').locator('li', { hasText: name }), action).click();
-  await change('Ben', 'Invite');
+  const rows = () => ada.getByRole('dialog').locator('li .name').allTextContents();
+  const before = await rows();
+  await button(ada.getByRole('dialog').locator('li', { hasText: 'Ben' }), 'Invite').dblclick();
   await open(ben, 'Surprise');
   await all([ben], ['A party']);
   await change('Cleo', 'Invite');
   await all([cleo], ['A party']);
   await ben.getByText('3 here').waitFor();
   await looksGood(ada, 'members');
-  await change('Cleo', 'Remove');
+  assert.deepEqual(await rows(), before, 'no row moves under the pointer');
+  await button(ada.getByRole('dialog'), 'Close').click();
+  await ada.getByTitle('Members').click();
+  await button(ada.getByRole('dialog').locator('li', { hasText: 'Cleo' }), 'Remove').dblclick();
+  await button(ada.getByRole('alertdialog', { name: 'Remove Cleo?' }), 'Remove').click();
+  await ada.locator('li', { hasText: 'Cleo' }).getByText('removed').waitFor();
+  await cleo.getByText('You were removed from Surprise').waitFor();
   await cleo.getByText('You are no longer in Surprise').waitFor();
   await link(cleo, 'Surprise').waitFor({ state: 'detached' });
   assert.deepEqual(await stirring(cleo), { changes: 0, tokens: 0 }, 'after a removal');
@@ -88,12 +96,15 @@ test('three people: a private room appears with an invitation, and disappears wi
   await ben.getByTitle('Members').click();
   await button(ben, 'Leave').click();
   await button(ben.getByRole('alertdialog', { name: 'Leave Surprise?' }), 'Leave').click();
-  await ben.getByRole('heading', { name: 'General' }).waitFor();
+  await ben.waitForURL(/#rooms$/);
   await link(ben, 'Surprise').waitFor({ state: 'detached' });
   await looksGood(cleo, 'removed');
   assert.deepEqual([await cleo.evaluate(() => globalThis.changes), await field(cleo).count()], [0, 0], 'her page stays as it is');
+  await button(ada.getByRole('dialog'), 'Close').click();
+  await button(ada, 'Invite').click();
   await change('Cleo', 'Invite');
   await all([cleo], ['A party']);
+  await cleo.getByText('You were removed').waitFor({ state: 'detached' });
 });
 
 test('a direct message is counted in the sidebar and mailed, until it is seen', async () => {
@@ -120,6 +131,17 @@ test('a direct message is counted in the sidebar and mailed, until it is seen', 
   await dan.locator('.st-unread + .st-message', { hasText: 'Two' }).waitFor();
   await dan.goto('about:blank');
   await ben.locator('header').getByText('Away').waitFor({ timeout: 2 * PATIENCE_MS });
+});
+
+test('direct messages stay in the list while they have a reply', async () => {
+  const [uma, vic] = [await signIn('Uma'), await signIn('Vic')];
+  const channel = await (await call(uma, 'direct', { person: vic.id })).json();
+  await visit(vic, 'chat:general');
+  await uma.goto(`${ORIGIN}/#${channel}`);
+  await say(uma, 'Wrong chat');
+  await publish(channel, { from: vic.id, about: await sent(uma, 'Wrong chat'), payload: { text: 'No problem' } });
+  await remove(uma, 'Wrong chat');
+  await link(vic, /^Uma/).getByText('No messages yet').waitFor();
 });
 
 test('reactions and replies belong to their message, also after a reload, and can be searched', async (t) => {
@@ -196,7 +218,7 @@ test('a modified client gains nothing', async (t) => {
   await until(() => member.search('treasure'), ({ messages }) => messages.length === 1, "a member's search");
   assert.deepEqual((await stranger.search('treasure')).messages, []);
   assert.ok(!JSON.stringify(await get(eve, 'directory')).includes('Secret'));
-  assert.deepEqual(await get(nobody, 'directory'), { people: [], rooms: [] });
+  assert.deepEqual(await get(nobody, 'directory'), { people: [], rooms: [], losses: [] });
   await signIn('Cleo');
   for (const [status, ...names] of [
     [403, 'A\u200bDA', '\u0410da', 'Ada\u2800', 'CIe0'], [400, '\u202eoelC', 'Eve\u2069', 'Server', 'Y0u', '_darn_'],
@@ -359,7 +381,7 @@ test('a keyboard reaches messages, reactions, threads and dialogs, and keeps its
   }
   await press('Shift+Tab', 'ArrowUp', 'Tab', 'Enter', 'Tab', 'Enter');
   await button(message(page, 'First'), '👍 1').waitFor();
-  await press('Tab', 'Tab', 'Tab', 'Enter');
+  await press('Tab', 'Tab', 'Tab', 'Tab', 'Enter');
   await focused('.st-thread textarea');
   await page.keyboard.type('A reply\n');
   await page.getByRole('link', { name: '1 reply' }).waitFor();
@@ -461,7 +483,7 @@ for (const [how, first, leave] of [
     await ada.clock.fastForward(60_000);
     await say(ada, 'Landing');
     await ada.clock.fastForward(41_000);
-    await message(ada, 'Boarding').getByText('Not sent: The server has not answered.').waitFor();
+    await message(ada, 'Boarding').getByText('Not confirmed: The server has not answered.').waitFor();
     await say(ada, 'Landed');
     await leave(ada);
     state = 'online';
@@ -470,43 +492,37 @@ for (const [how, first, leave] of [
   });
 }
 
-test('a message whose answer was lost is not repeated after an edit or a deletion, or by a wrong clock', async (t) => {
+test('a message whose answer was lost is not confirmed, and its late retry undoes no edit, even with a wrong clock', async (t) => {
   const ada = await signIn('Ada');
   const channel = await createRoom('Lost', ada);
   const elsewhere = (await connect(t, ada)).channel(channel);
   await elsewhere.join();
   let [state, socket] = ['online'];
-  const published = [];
   await ada.clock.install({ time: Date.now() + 300_000 });
   await ada.routeWebSocket(/:8080/, (route) => {
     if (state === 'offline') return route.close();
     socket = route;
     const server = route.connectToServer();
-    route.onMessage((frame) => {
-      published.push(...`${frame}`.match(/Secret|Last/g) ?? []);
-      server.send(frame);
-    });
     return server.onMessage((frame) => state === 'online' && route.send(frame));
   });
   await visit(ada, channel);
   state = 'deaf';
-  await say(ada, 'Secret');
+  await say(ada, 'My PIN');
   const { messages: [{ mid }] } = await until(() => elsewhere.history(), ({ messages }) => messages.length > 0, 'the message');
   state = 'offline';
   await socket.close();
   await ada.clock.fastForward(101_000);
-  await ada.getByText('Not sent').waitFor();
-  published.length = 0;
-  for (const change of [() => elsewhere.edit(mid, { text: 'Ask me' }), () => elsewhere.delete(mid)]) {
-    await change();
-    await ada.goto('about:blank');
-    state = 'online';
-    await visit(ada, channel);
-    await message(ada, 'Secret').getByText('Not sent').waitFor();
-    await say(ada, `Last ${published.length}`);
-    await ada.locator('.st-message[data-status=sending]').waitFor({ state: 'detached' });
-  }
-  assert.deepEqual(published, ['Last', 'Last']);
+  await ada.getByText('Not confirmed').waitFor();
+  await ada.clock.fastForward(3_600_000);
+  await elsewhere.edit(mid, { text: 'Ask me' });
+  await ada.goto('about:blank');
+  state = 'online';
+  await visit(ada, channel);
+  await say(ada, 'Last');
+  await message(ada, 'Last').and(ada.locator('[data-status=sent]')).waitFor();
+  assert.deepEqual((await elsewhere.history()).messages.map(({ payload }) => payload.text), ['Ask me', 'Last']);
+  await message(ada, 'Ask me').waitFor();
+  await ada.getByText('My PIN').first().waitFor({ state: 'detached' });
 });
 
 test('a person who is removed while messages wait learns that they were not sent, and keeps their texts', async () => {
@@ -596,26 +612,6 @@ test('a message that is written before the first connection has its author', asy
   assert.equal(await message(ada, 'Too early').locator('.st-author bdi').textContent(), 'Ada');
 });
 
-test('a message from before the first token is not sent as somebody who has signed in meanwhile', async () => {
-  const [page, ben] = [await signIn('Ada'), await signIn('Ben')];
-  const channel = await createRoom('Shared computer', page, ben);
-  const published = [];
-  page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => published.push(payload)));
-  await page.route('**/api/token*', (route) => route.abort('internetdisconnected'));
-  await page.goto(`${ORIGIN}/#${channel}`);
-  await say(page, 'By Ada');
-  // The directory would reveal the change, too, but it may be slower than the message.
-  await page.evaluate(() => {
-    const { fetch } = globalThis;
-    globalThis.fetch = (url, init) => (url.includes('directory') ? new Promise(() => {}) : fetch(url, init));
-  });
-  await call(page, 'session', { name: 'Ben', password: PASSWORD });
-  await page.unroute('**/api/token*');
-  await page.locator('footer').getByText('Ben').or(page.locator('.st-message[data-status=sent]')).first().waitFor();
-  assert.doesNotMatch(published.join(), /By Ada/);
-  excuse(page, /status of 401/);
-});
-
 test('in a narrow window, Escape closes emojis and a thread, and the focus returns', async () => {
   const [, ada] = await meet('Narrow', ['Ada', { viewport: PHONE.viewport }]);
   const escapeTo = async (selector) => {
@@ -677,6 +673,9 @@ test('people sign in with their names, in any script, and get tokens that can be
   await page.getByLabel('Password').fill('another one');
   await button(page, 'Join').click();
   await page.getByText('This name is taken').waitFor();
+  await page.getByLabel('Your name').fill('\u0410da');
+  await button(page, 'Join').click();
+  await page.getByText('This name looks too much like').waitFor();
   await looksGood(page, 'sign-in');
   excuse(page, /status of 40[13]/);
 });
@@ -762,11 +761,26 @@ test('an owner silences a member, who hides the room', async () => {
   await ada.getByTitle('Members').click();
   await button(ada, 'Silence').click();
   await ben.getByText("You can't write in this room.").waitFor();
+  await button(ben, 'Invite').waitFor({ state: 'detached' });
+  await ada.setViewportSize({ width: 360, height: 700 });
+  await looksGood(ada, 'members-phone');
   await button(ada, 'Let write').click();
   await field(ben).waitFor();
   await button(ben, 'Settings').click();
   await ben.getByRole('button', { name: /^Hide / }).click();
   await link(ben, 'Heated').waitFor({ state: 'detached' });
+  await ben.waitForURL(/#rooms$/);
+});
+
+test('a member turns sounds off, and marks a room as unread', async () => {
+  const [, ada] = await meet('Later', 'Ada');
+  await button(ada, 'Settings').click();
+  await button(ada, 'Turn all sounds off').click();
+  await button(ada, 'Settings').click();
+  await button(ada, 'Turn sounds on').waitFor();
+  await button(ada, 'Mark as unread').click();
+  await ada.waitForURL(/#rooms$/);
+  await link(ada, 'Later').getByRole('img', { name: '1 unread' }).waitFor();
 });
 
 test('an owner renames a room, leaves it to a member, and that one deletes it', async () => {
@@ -790,6 +804,10 @@ test('an owner renames a room, leaves it to a member, and that one deletes it', 
   await looksGood(ben, 'confirm');
   await button(ben.getByRole('alertdialog'), 'Delete').click();
   await link(cleo, 'Final').waitFor({ state: 'detached' });
+  await cleo.reload();
+  const loss = cleo.locator('.loss', { hasText: 'The owner deleted Final' });
+  await button(loss, 'Dismiss').click();
+  await loss.waitFor({ state: 'detached' });
   const left = () => sql('SELECT payload FROM starling.messages WHERE channel = $1 AND payload IS NOT NULL', channel);
   await until(left, (rows) => rows.length === 0, 'the messages of the room');
 });

@@ -110,9 +110,7 @@ case " $* " in
 esac
 case " $* " in
   *ai-chat*)
-    AI_CHAT_PATH=$(need_node_22 "the tests of the AI chat" >&2 && printf '%s' "$PATH")
-    export AI_CHAT_PATH
-    build_client ../../client/js
+    for package in js cli; do build_client "../../client/$package"; done
     npm_install ../../examples/ai-chat
     ;;
 esac

@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import { parseEnv } from 'node:util';
-import { WebSocket } from 'ws';
 import { startDatabase } from '../../client/cli/dist/database/index.js';
 import { freePort } from '../../client/cli/dist/ports.js';
 import { Program } from '../../client/cli/test/lib.mjs';
@@ -168,7 +167,7 @@ async function tryOwnDesign(t, variant) {
 
   const connect = async (user) => {
     const token = await (await fetch(`${site}/api/token?user=${user}`)).text();
-    const client = new Starling(`ws://127.0.0.1:${ports[8080]}/ws`, { WebSocket, token });
+    const client = new Starling(`ws://127.0.0.1:${ports[8080]}/ws`, { token });
     client.on('error', () => {});
     t.after(() => client.close());
     return client.channel(`chat:${variant}`);
@@ -222,7 +221,7 @@ test('the chat in Python, without a bundler', { skip: !process.env.PYTHON && 'ne
 function startUnit(name) {
   const unit = readFileSync(join(temp, `${name}.service`), 'utf8').replaceAll('\\\n', '');
   const { WorkingDirectory, EnvironmentFile, ExecStart } = parseEnv(unit.replace(/^\[.*/gm, ''));
-  return start(name, `cd ${WorkingDirectory}; set -a; . ${EnvironmentFile}; exec ${ExecStart}`);
+  return start(name, `cd ${WorkingDirectory}; set -a; . ${EnvironmentFile ?? '/dev/null'}; exec ${ExecStart}`);
 }
 
 function startNginx() {
@@ -252,7 +251,8 @@ test('the first chat goes to production', { skip: !process.env.NGINX_PROGRAM && 
 
   const [build, secrets] = open('docs/production.md');
   assert.doesNotMatch(await run(`cd ${deployed}\n${build}`), /use client/);
-  await run(`cd ${deployed}\n${secrets.replaceAll('sudo ', '').replace(/postgres:[^']+/, database.url)}`);
+  const asUser = secrets.replace(/^sudo groupadd.*\n/, '').replace('chat-secrets', process.getgid()).replaceAll('sudo ', '');
+  await run(`cd ${deployed}\n${asUser.replace(/postgres:[^']+/, database.url)}`);
   await startNginx();
   await startUnit('starling');
   await answers(`http://127.0.0.1:${ports[8080]}/readyz`);

@@ -63,8 +63,17 @@ test('a part that fails until its data has loaded comes back, and so does a room
 
 test("a part of the app is hydrated without a complaint, also in React 18", onlyReact('the elements never hydrate'), async () => {
   const channel = await site.room('Quiet', 'bo');
+  // As on a busy device, the gateway answers before React's next task.
+  const prepare = (page) => page.addInitScript(() => {
+    const { postMessage } = MessagePort.prototype;
+    MessagePort.prototype.postMessage = function late(data) {
+      const isDue = () => ['idle', 'online', undefined].includes(globalThis.starling?.status.phase);
+      const send = () => (isDue() ? postMessage.call(this, data) : setTimeout(send, 10));
+      send();
+    };
+  });
   for (const react of [18, 19]) {
-    const page = await site.open('bo', 'chat', { header: 'Mine', footer: 'Also mine', place: { channel } }, { react });
+    const page = await site.open('bo', 'chat', { header: 'Mine', footer: 'Also mine', place: { channel } }, { react, prepare });
     await joined(page);
     await page.getByText('Also mine').waitFor();
   }
@@ -90,7 +99,7 @@ test('the app switches features off, and pauses read marks', async () => {
   const offers = (wanted) => until(() => buttons(message(page, 'Mine')), (found) => `${found}` === wanted, 'the buttons');
   await offers('👍 1,React,Reply in a thread,Edit,Delete');
   await button(page, 'Hidden chats').waitFor();
-  await update(page, { edits: false, deletions: false, reactions: false, muting: false, hiding: false });
+  await update(page, { edits: false, deletions: false, reactions: false, muting: false, hiding: false, sound: false });
   await offers('Reply in a thread');
   await field(page).press('ArrowUp');
   await button(page, 'Settings').click();

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { crc32, deflateSync } from 'node:zlib';
 import { checkMessage, filesOf } from '../../client/ui/dist/check.js';
-import { exif, SECRET, taggedJpeg } from '../../client/ui/test/lib/pictures.mjs';
+import { exif, SECRET, taggedJpeg } from '../../client/js/test/lib/pictures.mjs';
 import { until } from './lib/browser.mjs';
 import { ODD } from './lib/people.mjs';
 import { FILES_POLICY, PHONE, ROOT, Site } from './lib/ui-site.mjs';

@@ -64,9 +64,10 @@ for (const [host, name] of Object.entries(HOSTS)) {
       await hasFocus(focus);
     }
 
+    await field(page).pressSequentially('@G');
+    await escape(page.getByRole('option'), field(page));
+    await field(page).fill('');
     await field(page).press('ArrowUp');
-    await field(page, 'Edit the message').pressSequentially(' @G');
-    await escape(page.getByRole('option'), field(page, 'Edit the message'));
     await escape(field(page, 'Edit the message'), field(page));
 
     const settings = button(page, 'Settings');

@@ -29,6 +29,18 @@ const titles = (page) => page.locator('.st-entry:not(.st-to-mentions) .st-room-t
 const comesIntoView = (row) => until(() => inView(row), Boolean, `${row} in view`);
 const thread = (page) => page.getByRole('region', { name: 'Thread' });
 
+test("in a room of two, a reply to one's own message reaches the other person", async () => {
+  for (const [others, notified] of [[['sol'], ['sol']], [['sol', 'tam'], undefined]]) {
+    const channel = await site.room('Bike', 'buyer', ...others);
+    for (const scene of ['bare', 'composer']) {
+      const mid = await site.say(channel, 'buyer', '300?');
+      await say(await site.open('buyer', scene, { channel, thread: mid }), 'Make that 350', 'Reply');
+      assert.deepEqual((await sent(channel, 'Make that 350', mid)).payload.notify, notified, scene);
+    }
+  }
+  await counts('sol', 2);
+});
+
 test('a reply reaches the author of its thread, who finds it, and reading clears it on all devices', async () => {
   const channel = await site.room('Launch', 'ann', 'ben', 'cy');
   const mid = await site.say(channel, 'ann', 'Is it done?');

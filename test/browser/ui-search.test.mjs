@@ -35,6 +35,22 @@ const changing = (change) => (page) => page.routeWebSocket(/\/ws/, (socket) => s
   socket.send(JSON.stringify(frame));
 }));
 
+test('a result opens unfolded, and one that was deleted in a closed room vanishes', async () => {
+  const channel = await site.room('Logs', 'flo');
+  await site.say(channel, 'ben', `${'A line\n'.repeat(40)}The narwhal`);
+  const mid = await site.say(channel, 'ben', 'A secret narwhal');
+  await site.say(await site.room('Other', 'flo'), 'ben', 'Elsewhere');
+  await indexed('flo', 'narwhal', 2);
+  const page = await site.open('flo', 'plain');
+  await message(page, 'Elsewhere').waitFor();
+  await box(page).fill('narwhal');
+  await result(page, /secret/).waitFor();
+  await site.backend.deleteMessage(channel, mid);
+  await result(page, /The narwhal/).click();
+  await gone(result(page, /secret/));
+  await button(page, 'Show less').waitFor();
+});
+
 test("a room's data gives the title, and a membership's takes precedence field by field", async () => {
   const channel = await site.room(undefined, 'tia');
   await site.backend.setMembership(channel, 'tom', { data: { title: 'Mine' } });
@@ -244,4 +260,41 @@ test('a member with a hidden past reads, answers and clears a thread whose first
   await thread(linked).getByText('This message is not available.').waitFor();
   await message(thread(linked), 'Thanks').waitFor();
   for (const one of [page, linked]) assert.doesNotMatch(await one.content(), /margin (is|of)/);
+});
+
+for (const [device, options] of Object.entries({ desktop: {}, phone: { ...PHONE, colorScheme: 'dark' } })) {
+  test(`a room's header searches only that room, on a ${device}`, async () => {
+    const [channel, other] = [await site.room('Launch plans', device), await site.room('Other', device)];
+    await site.say(channel, 'ben', 'The walrus is here');
+    await site.say(other, 'ben', 'The walrus is elsewhere');
+    await site.backend.publishBatch(Array.from({ length: 80 }, (_, i) => (
+      { channel, type: 'message', from: 'ben', payload: { text: `Filler ${i}` } })));
+    await indexed(device, 'walrus', 2);
+    const page = await site.open(device, 'room', { channel }, options);
+    const opener = button(page, 'Search this room');
+    await opener.press('Enter');
+    await hasFocus(box(page));
+    await page.keyboard.press('Escape');
+    await hasFocus(opener);
+    await opener.press('Enter');
+    await box(page).fill('filler');
+    await result(page, /Filler 79/).waitFor();
+    await audit(page, `room-search-${device}`);
+    await box(page).fill('walrus');
+    await result(page, /is here/).waitFor();
+    assert.equal(await result(page, /elsewhere/).count(), 0);
+    await box(page).press('ArrowDown');
+    await page.keyboard.press('Enter');
+    await gone(box(page));
+    await page.locator('[data-target=true]').filter({ hasText: 'is here' }).waitFor();
+  });
+}
+
+test("a room's header has no search if the app or the room's rule has none", async () => {
+  await site.backend.setMembership('chat:plain-header', 'hal', {});
+  for (const props of [{ channel: await site.room('Launch', 'hal'), search: false }, { channel: 'chat:plain-header' }]) {
+    const page = await site.open('hal', 'room', props);
+    await joined(page);
+    assert.equal(await button(page, 'Search this room').count(), 0);
+  }
 });

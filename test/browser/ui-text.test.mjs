@@ -163,3 +163,50 @@ test('the suggestions follow the caret', async () => {
   await page.getByRole('option', { name: 'Lee' }).click();
   assert.equal(await field(page).inputValue(), 'Hi @Lee ');
 });
+
+test('Arrow up edits the latest own message or none, and an edit suggests nobody', async () => {
+  const channel = await site.room('Arrow', 'jo');
+  const editor = (page) => field(page, 'Edit the message');
+  const old = await site.say(channel, 'jo', 'Monday');
+  const page = await site.open('jo', 'room', { channel });
+  await message(page, 'Monday').waitFor();
+  await field(page).press('ArrowUp');
+  await editor(page).pressSequentially(' @Le');
+  await page.keyboard.press('Enter');
+  await message(page, 'Monday @Le (edited)').waitFor();
+
+  async function editsNone(one) {
+    await field(one).press('ArrowUp');
+    await one.keyboard.type('x');
+    assert.deepEqual([await field(one).inputValue(), await editor(one).count()], ['x', 0]);
+    await field(one).fill('');
+  }
+  await Promise.all(Array.from({ length: 120 }, (_, i) => site.say(channel, 'ben', `Line ${i}`)));
+  await site.say(channel, 'jo', 'Latest');
+  const linked = await site.open('jo', 'room', { channel, message: old });
+  await message(linked, 'Monday').waitFor();
+  await editsNone(linked);
+
+  await message(page, 'Latest').waitFor();
+  await page.evaluate(() => { WebSocket.prototype.send = () => {}; });
+  await field(page).fill('On its way');
+  await field(page).press('Enter');
+  await message(page, 'On its way').waitFor();
+  await editsNone(page);
+});
+
+test('times follow the zone of the device, and a date of another year has that', async () => {
+  const channel = await site.room('Zones', 'kay');
+  await site.say(channel, 'ben', 'Landed?');
+  const page = await site.open('kay', 'chat', {}, { timezoneId: undefined });
+  const [time, session] = [message(page, 'Landed?').locator('time'), await page.context().newCDPSession(page)];
+  const sent = new Date(await time.getAttribute('datetime'));
+  for (const timeZone of ['Europe/Lisbon', 'Asia/Kathmandu']) {
+    await session.send('Emulation.setTimezoneOverride', { timezoneId: timeZone });
+    await page.evaluate(() => dispatchEvent(new Event('focus')));
+    await time.filter({ hasText: sent.toLocaleTimeString('en-US', { timeStyle: 'short', timeZone }).split(/\s/)[0] }).waitFor();
+  }
+  await page.clock.setFixedTime(sent.getTime() + 400 * 86_400_000);
+  await page.evaluate(() => dispatchEvent(new Event('focus')));
+  await entry(page, /Zones.*, 20\d\d/).waitFor();
+});

@@ -1,11 +1,11 @@
 // What a person writes in the components: messages with uploads, edits, and whose they are.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { signToken } from '../../client/js/dist/esm/backend.js';
+import { SECRET, taggedMovie } from '../../client/js/test/lib/pictures.mjs';
 import { until } from './lib/browser.mjs';
-import { PHONE, ROOT, Site } from './lib/ui-site.mjs';
+import { PHONE, Site } from './lib/ui-site.mjs';
 import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 let site;
@@ -16,30 +16,27 @@ afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser repo
 const payloads = (channel, count) => until(
   async () => (await site.backend.history(channel)).messages.map(({ payload }) => payload),
   ({ length }) => length >= count, 'the messages');
-const texts = async (channel, count) => (await payloads(channel, count)).map(({ text }) => text);
-const attach = (page, ...names) => page.locator('input[type=file]').first()
-  .setInputFiles(names.map((name) => ({ name, mimeType: 'text/plain', buffer: Buffer.from('Hi') })));
-const finish = (page, name) => page.evaluate((id) => globalThis.uploads[id].resolve({ id }), name);
-const refuse = (page, name) => page.evaluate((id) => globalThis.uploads[id].reject(new Error('The disk is full.')), name);
+async function attach(page, ...names) {
+  await page.locator('input[type=file]').first().setInputFiles(names.map((name) => ({ name, mimeType: 'text/plain', buffer: Buffer.from('Hi') })));
+  for (const name of names.filter((one) => !/^(null|seven|throws)/.test(one))) await begun(page, name);
+}
+async function ending(page, name, end) {
+  await begun(page, name);
+  await page.evaluate(end, name);
+  await page.evaluate((id) => { globalThis.uploads[id].hasEnded = true; }, name);
+}
+/** The app's `upload` is only called once the file has been read. */
+const begun = (page, name) => until(() => page.evaluate((id) => globalThis.uploads[id] && !globalThis.uploads[id].hasEnded, name), Boolean, name);
+const finish = (page, name) => ending(page, name, (id) => globalThis.uploads[id].resolve({ id }));
+const refuse = (page, name) => ending(page, name, (id) => globalThis.uploads[id].reject(new Error('The disk is full.')));
 const logged = (page, count) => until(() => page.evaluate(() => globalThis.log), ({ length }) => length >= count, 'the log');
-const storage = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const storage = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const editor = (page) => field(page, 'Edit the message');
 
 async function open(scene, props) {
   const channel = await site.room('Support', 'ann');
   return [await site.open('ann', scene, { channel, ...props }), channel];
 }
-
-test('what the released components have saved in a tab is sent, and their draft is shown', async () => {
-  const { components } = JSON.parse(readFileSync(`${ROOT}client/js/test/lib/released-storage.json`, 'utf8'));
-  const [one, two] = [await site.room('One', 'ada'), await site.room('Two', 'ada')];
-  const saved = JSON.stringify(components).replace(/chat:[12]/g, (name) => (name === 'chat:1' ? one : two));
-  const prepare = (page) => page.addInitScript((json) => Object.assign(sessionStorage, JSON.parse(json)), saved);
-  const page = await site.open('ada', 'room', { channel: two }, { prepare });
-  assert.deepEqual([await texts(one, 3), await texts(two, 1)], [['First', 'Second', 'Third'], ['Elsewhere']]);
-  assert.equal(await field(page).inputValue(), 'A draft');
-  assert.deepEqual((await logged(page, 4)).sort(), ['Elsewhere', 'First', 'Second', 'Third'].map((text) => `sent ${text} string`));
-});
 
 test('a message waits for its upload in the list, and is sent with later ones after the popup is closed', async () => {
   const [page, channel] = await open('popup');
@@ -156,25 +153,28 @@ test('an unfinished edit survives another room, scrolling and a reload, but not 
   assert.doesNotMatch(await storage(page) + await page.content(), /private/i);
 });
 
-test('what is typed or attached before a slow first token is added to the stored draft', async () => {
-  const [page, channel] = await open('room');
-  await joined(page);
-  await attach(page, 'early.txt');
-  await finish(page, 'early.txt');
+test('nobody can write before a slow first token, which brings the stored draft back', async () => {
+  const [page] = await open('room');
   await field(page).fill('A long draft');
   const asked = new Promise((resolve) => page.route('**/token', resolve, { times: 1 }));
   await page.reload();
   const route = await asked;
-  await field(page).fill('PS');
-  await attach(page, 'late.txt');
+  await page.locator('.starling-composer').getByText('Loading…').waitFor();
+  assert.equal(await field(page).count(), 0);
   await route.continue();
-  await joined(page);
-  await finish(page, 'late.txt');
-  await field(page).pressSequentially(': more');
-  await field(page).press('Enter');
-  const [{ text, files }] = await payloads(channel, 1);
-  assert.deepEqual([text, files.map(({ id }) => id)], ['A long draft\nPS: more', ['early.txt', 'late.txt']]);
+  await until(() => field(page).inputValue(), (text) => text === 'A long draft', 'the draft');
 });
+
+for (const scene of ['chat', 'room']) {
+  test(`a ${scene} says that nobody is signed in, and does not seem to load`, async () => {
+    const [page] = await open(scene);
+    await field(page).waitFor();
+    await page.route('**/token', (route) => route.fulfill({ body: '' }));
+    await page.reload();
+    await page.getByText('Sign in to chat.').first().waitFor();
+    assert.equal(await page.locator('.st-skeleton').count(), 0);
+  });
+}
 
 for (const [device, options] of [['a computer', {}], ['a phone', PHONE]]) {
   test(`after the Back button, ${device} fills in no earlier text, also not for the next member`, async () => {
@@ -203,7 +203,7 @@ test('a draft is shown and stored once there is a token, although no gateway ans
   await page.clock.pauseAt(Date.now() + 60_000);
   await page.reload();
   // Preact's effects need frames, but the attempt to connect must not time out.
-  for (let frames = 0; frames < 50 && await field(page).inputValue() === ''; frames++) await page.clock.runFor(16);
+  for (let frames = 0; frames < 50 && !await page.evaluate('document.querySelector("textarea")?.value'); frames++) await page.clock.runFor(16);
   await until(() => field(page).inputValue(), (text) => text === 'Before', 'the draft');
   await field(page).fill('After');
   assert.match(await storage(page), /After/);
@@ -236,7 +236,7 @@ test('a draft stays stored while a client that had given up gets no token, until
     await page.route('**/token', (route) => route.abort());
     await site.backend.disconnect('pam');
     await button(page.locator('.starling-composer'), 'Try again').click();
-    await until(() => field(page).inputValue(), (text) => text === '', 'the draft');
+    await page.locator('.starling-composer').getByText('Loading…').waitFor();
   }
   await loseSession();
   await page.unroute('**/token');
@@ -321,4 +321,14 @@ test("cancelling the file chooser does not reach the app's dialog, and a refused
   await site.backend.setMembership(channel, 'ann', { role: 'silenced' });
   await page.context().setOffline(false);
   await until(() => storage(page), (all) => !all.includes('🎉'), 'an empty storage');
+});
+
+test("an app's upload gets a video without its location, unless it keeps that", async () => {
+  for (const keepLocation of [false, true]) {
+    const page = await site.open('val', 'room', { channel: await site.room('Places', 'val'), keepLocation });
+    await joined(page);
+    await page.locator('input[type=file]').setInputFiles({ name: 'a.mp4', buffer: taggedMovie(), mimeType: 'video/mp4' });
+    const text = await until(() => page.evaluate(() => globalThis.uploads['a.mp4']?.file.text()), Boolean, 'the upload');
+    assert.equal(text.includes(SECRET), keepLocation);
+  }
 });

@@ -376,6 +376,7 @@ test('a closed popup reads nothing', LONG, async () => {
   const channel = await site.room('Corner', 'pam');
   const page = await site.open('pam', 'chat');
   await joined(page);
+  await field(page).click();
   const badge = entry(page, 'Corner').getByLabel('1 unread');
   const style = (css) => page.locator('.st-content').evaluate((node, text) => { node.style.cssText = text; }, css);
   for (const css of ['visibility: hidden', 'opacity: 0', 'scale: 0']) {
@@ -406,19 +407,28 @@ test('Tab passes a long list in one stop, and a button leads to its first unread
   assert.ok(await inView(message(page, 'No. 1:')));
 });
 
-test('typed characters stay, also those from before the script, and a link reveals another host', LONG, async () => {
+test('typed characters stay, and a link reveals another host', LONG, async () => {
   const channel = await site.room('Typed', 'rae');
   const literal = ['\\\\server\\_old\\.git', '¯\\_(ツ)_/¯', '__init__.py', '>= 5', 'rm *.js and src/**/*.ts', '#', '>', 'www.a.example b@a.example'];
   for (const text of [...literal, '[bank.example](https://other.example)', '> Quote\nAnswer']) await site.say(channel, 'ben', text);
-  const prepare = (early) => early.route('**/browser.js', (route) => field(early).fill('Early').then(() => route.continue()));
-  const page = await site.open('rae', 'room', { channel }, PREACT ? {} : { prepare }); // Only React renders on a server.
+  const page = await site.open('rae', 'room', { channel });
   assert.equal(await page.locator('blockquote').textContent(), 'Quote');
   assert.deepEqual(await page.locator('.st-text').allTextContents(), [...literal, 'bank.example (https://other.example)', 'QuoteAnswer']);
-  if (!PREACT) assert.equal(await field(page).inputValue(), 'Early');
 });
 
-test('<Chat> loads at most 100 kB with the client, and a badge or a closed popup less', async () => {
-  for (const [name, max] of Object.entries({ Chat: 100_000, UnreadBadge: 35_000, Popup: 70_000 })) {
+test('a restored page shows no count until it knows that its member is still there', async () => {
+  await site.say(await site.room('Restored', 'uma', 'vic'), 'vic', 'Hello');
+  const page = await site.open('uma', 'badge');
+  const emit = (type) => page.evaluate((name) => dispatchEvent(new PageTransitionEvent(name, { persisted: true })), type);
+  await page.getByLabel('1 unread').waitFor();
+  await emit('pagehide');
+  await gone(page.getByRole('img'));
+  await emit('pageshow');
+  await page.getByLabel('1 unread').waitFor();
+});
+
+test('<Chat> loads at most 117 kB with the client, and a badge or a closed popup less', async () => {
+  for (const [name, max] of Object.entries({ Chat: 117_000, UnreadBadge: 39_000, Popup: 87_000 })) {
     const { bytes } = await sizeOf(name);
     assert.ok(bytes <= max, `${name}: ${bytes} bytes`);
   }

@@ -14,7 +14,7 @@ import { hold } from "./hooks/hold.js";
 import { useStarling } from "./react.js";
 import { shared } from "./base/shared.js";
 import type { Starling } from "./connection/starling.js";
-import { memberOf } from "./list/doubt.js";
+import { memberOf } from "./list/item.js";
 
 export type { TurnRequest };
 

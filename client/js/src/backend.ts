@@ -30,6 +30,8 @@ export interface WriterOptions {
 }
 
 const DEFAULT_LEASE_SECONDS = 15;
+/** Five such pauses outlast the 10 s after which a gateway that has failed no longer counts. */
+const CONFIRM_PAUSE_MS = 2_000;
 
 /**
  * The HTTP API. Requests that may succeed later are repeated, without publishing twice. All methods
@@ -96,6 +98,9 @@ export class Backend {
   }
 
   /** Returns a member's rooms, latest first, and the number of all unread messages, such as for a badge. */
+  inbox(member: string, query?: PageQuery & { cursor?: undefined }): Promise<InboxPage>;
+  /** Only the first page has the totals. */
+  inbox(member: string, query?: PageQuery): Promise<Partial<InboxPage> & Pick<InboxPage, "entries">>;
   async inbox(member: string, query?: PageQuery): Promise<InboxPage> {
     return this.#get(path`members/${member}/inbox`, query);
   }
@@ -203,23 +208,23 @@ export class Backend {
     return this.#change("PUT", path`channels/${channel}/memberships/${member}`);
   }
 
-  /** Changes a membership, and adds it if necessary. A new role applies without a reconnect. */
+  /** Changes a membership, and adds it if necessary. A new role applies on all gateways, or it rejects. */
   async setMembership(
     channel: string, member: string, settings: MembershipSettings,
   ): Promise<{ added: boolean; partial?: boolean }> {
-    return this.#change("PUT", path`channels/${channel}/memberships/${member}`, settings);
+    return this.#changeAccess("PUT", path`channels/${channel}/memberships/${member}`, settings);
   }
 
   /** Changes a membership, but never adds it, so it can't undo a ban. `updated` is false if there is none. */
   async updateMembership(
     channel: string, member: string, settings: Omit<MembershipSettings, "caughtUp" | "hidePast"> & { hidePast?: false },
   ): Promise<{ updated: boolean; partial?: boolean }> {
-    return this.#change("PATCH", path`channels/${channel}/memberships/${member}`, settings);
+    return this.#changeAccess("PATCH", path`channels/${channel}/memberships/${member}`, settings);
   }
 
-  /** Deletes a membership, and with it the member's access. After `partial`, a gateway may not know yet. */
+  /** Deletes a membership, and with it the member's access. It rejects unless all gateways confirm that. */
   async removeMembership(channel: string, member: string): Promise<{ removed: boolean; partial?: boolean }> {
-    return this.#change("DELETE", path`channels/${channel}/memberships/${member}`);
+    return this.#changeAccess("DELETE", path`channels/${channel}/memberships/${member}`);
   }
 
   /** Replaces up to 2 KiB of JSON that all members get as `room` in their inbox and notices. null removes it. */
@@ -276,6 +281,23 @@ export class Backend {
       deleted += part.deleted;
       if (!part.more) return { deleted };
     }
+  }
+
+  /** Repeats a removal or a change of role until it is confirmed. The result is that of the first answer. */
+  async #changeAccess<T extends { added?: boolean; partial?: boolean }>(
+    method: Call["method"], to: string, settings?: MembershipSettings,
+  ): Promise<T> {
+    if (settings && settings.role === undefined) return this.#change(method, to, settings);
+    let first: T | undefined;
+    const last = await this.#http.send<T>({ method, path: to, body: JSON.stringify(settings) }, (response) => {
+      first ??= response;
+      if (!response.partial || first.added) return; // a new member has nothing to lose
+      const detail = "the change is stored, but not all gateways have confirmed it";
+      throw new BackendError(503, { code: "unavailable", detail, retryAfterMs: CONFIRM_PAUSE_MS });
+    });
+    const result = first ?? last;
+    if (!last.partial) delete result.partial;
+    return result;
   }
 
   /** Repeats a request until all gateways have applied it. */

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 
+import { keepInbox } from "./cache/inbox.js";
 import { changedBy, OpenRoom } from "./rooms/open-room.js";
 import { Paged } from "./rooms/paged.js";
 import type { Starling } from "./connection/starling.js";
@@ -16,6 +17,10 @@ const LIMIT = 50;
 // The most entries that a request may ask for.
 const MAX_LIMIT = 100;
 const MAX_TOTAL = 1_000;
+
+/** Returns the number for a room's badge: its unread messages, and at least 1 if it is marked as unread. */
+export const unreadOf = ({ unread, markedUnread }: Pick<InboxEntry, "unread" | "markedUnread">): number => (
+  unread || (markedUnread ? 1 : 0));
 
 export interface InboxListOptions {
   /** How many entries to load at once, up to 100. Default: 50. */
@@ -57,6 +62,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
       this.#findMentioned();
     });
     this._ends.push(
+      keepInbox(client, this),
       client.on("status", (status) => this.#follow(status)),
       client.on("reset", () => this._clear()),
       client.on("starling:frame", (frame) => this.#received(frame)),
@@ -75,11 +81,11 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
 
   /**
    * The number of unread messages in all rooms that are neither muted nor hidden, up to 1000, including rooms
-   * that are not loaded. If there are such rooms, the first use begins to request it. Until the answer, and with
-   * a gateway that is too old, only the loaded ones count.
+   * that are not loaded. If there are such rooms, the first use begins to request it. Until the answer, only
+   * the loaded ones count. A room that is marked as unread counts as at least one.
    */
   get unread(): number {
-    return this.#sum("unread", ({ unread, muted }) => (muted ? 0 : unread));
+    return this.#sum("unread", (entry) => (entry.muted ? 0 : unreadOf(entry)));
   }
 
   /**
@@ -98,6 +104,11 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   /** Hides a room on all devices until its next message, or shows it again. */
   hide(channel: string, hidden = true): Promise<void> {
     return this.#change(channel, { hidden });
+  }
+
+  /** Marks a room as unread on all devices, or ends that. Any read ends it, too, so close the room first. */
+  markUnread(channel: string, markedUnread = true): Promise<void> {
+    return this.#change(channel, { markedUnread });
   }
 
   /** @internal */

@@ -44,7 +44,6 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
         if (reason === "lost") reload();
       }),
       channel.on("starling:seen", (seen) => this.#read(seen)),
-      channel.presence.on("join", (member) => this.#notice(member)),
       channel.onState(() => channel.error && this._fail(channel.error)),
     );
     if (channel.error) this._fail(channel.error);
@@ -92,14 +91,8 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
     if (at < (this.#seen.get(member)?.at ?? 0)) return;
     this.#seen.set(member, { member, read, at });
     const entry = this._loaded.get(member);
-    if (!entry) return this.#notice(member);
+    if (!entry) return;
     this._loaded.set(member, this._merged(entry));
     this._changed();
-  }
-
-  /** Gateways that are too old for roles announce no new members, who then appear when they join or read. */
-  #notice(member: string): void {
-    const [first] = this._loaded.values();
-    if (first && !first.role && !this.more && !this._loaded.has(member)) this.reload();
   }
 }

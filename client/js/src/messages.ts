@@ -2,18 +2,21 @@
 // program's calls and the channel's events to the parts in list/.
 
 import type { Channel } from "./channel/channel.js";
-import { memberOf } from "./list/doubt.js";
 import { Emitter } from "./base/emitter.js";
+import { isInFront, onFront } from "./base/front.js";
+import type { Keeper } from "./cache/keeper.js";
+import { keepPage } from "./cache/page.js";
 import { Events } from "./list/events.js";
-import { type Change, type Item, type ItemOf, NONE, remember } from "./list/item.js";
+import { type Change, type Item, type ItemOf, memberOf, NONE, remember } from "./list/item.js";
 import { mayMention } from "./base/names.js";
 import { type Accepted, Outgoing, type SendOptions } from "./list/outgoing.js";
 import { Pages } from "./list/pages.js";
 import { grow } from "./channel/pieces.js";
 import { randomId } from "./base/platform.js";
-import { isHidden, onVisibility, Reading } from "./list/reading.js";
+import { Quotes } from "./list/quotes.js";
+import { Reading } from "./list/reading.js";
 import type { Appended, Deleted, Gap, Published } from "./base/types.js";
-import { FirstUnread, mayBeUnread } from "./list/unread.js";
+import { firstUnreadOf, mayBeUnread, startOf } from "./list/unread.js";
 import { Unsent } from "./list/unsent.js";
 import { Watched } from "./list/watched.js";
 
@@ -41,7 +44,7 @@ export interface ListOptions<E extends object = Record<string, any>> {
   /** The mid of a message to begin at, if it exists, instead of the latest ones: see `newer`. */
   around?: string;
   /**
-   * Whether new messages wait for the earlier ones, and for a connection, without a time limit. Default: each is
+   * Whether new messages wait for the earlier ones, and for a connection, for up to a day. Default: each is
    * sent at once, and fails after `publishTimeoutMs`.
    */
   ordered?: boolean;
@@ -67,12 +70,14 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #outgoing: Outgoing;
   #unsent: Unsent;
   #watched: Watched;
+  #quotes: Quotes;
   #reading: Reading;
-  #unread: FirstUnread;
+  #keeper: Keeper | undefined;
+  #types: readonly string[] | undefined;
   #ends: (() => void)[];
   /** What the getters return, until the next change. */
   #shown: { _items: readonly Item[]; _firstUnread: string | undefined } | undefined;
-  /** The items for which `markRead` was called while the page was hidden. */
+  /** The items for which `markRead` was called while the app was not in front. */
   #seenLater: readonly unknown[] | undefined;
 
   constructor(channel: Channel<E>, { limit, types, about, related, thread, around }?: ListOptions<E>);
@@ -80,7 +85,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     super();
     const { limit = LIMIT, related, around } = options;
     const changed = () => this.#changed();
-    const events = new Events(channel, options);
+    const events = new Events(channel, options, (mid) => this.#unsent.keyOf(mid));
     const outgoing = new Outgoing(channel, options, {
       shows: (item) => events._isListed(item) || events._isRelated(item),
       aboutOf: (item) => events._aboutOf(item),
@@ -108,8 +113,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#unsent = Unsent.of(channel);
     this.#pages = pages;
     this.#watched = new Watched(channel, events, pages, changed);
-    this.#unread = new FirstUnread(channel, events, pages, changed);
+    this.#quotes = new Quotes(channel, events, changed);
+    this.#types = options.types;
     this.#reading = new Reading(channel, changed, options.thread);
+    this.#keeper = options.thread ? undefined : keepPage(channel, options, pages);
     this.#ends = this.#listen();
     this.#unsent.adopt();
     if (channel.state === "joined") pages._load();
@@ -217,15 +224,16 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   /**
    * Marks all messages as read on all devices of the member. Call it whenever the latest message can
-   * be seen. While the page is hidden, it waits. It marks nothing while there are `newer` ones. In a thread, it
-   * clears the member's mentions there, and leaves the room's position alone.
+   * be seen. It waits while the app is not in front, as in a window without the focus. It marks nothing while there
+   * are `newer` ones. In a thread, it clears the member's mentions there, and leaves the room's position alone.
    */
   markRead(): void {
     const [events, pages, reading] = [this.#events, this.#pages, this.#reading];
-    this.#seenLater = isHidden() ? this.items : undefined;
+    this.#seenLater = isInFront(this.#channel.client) ? undefined : this.items;
     if (this.#seenLater || pages._latest || pages._stale || pages._newest) return;
     const isNew = reading._begin(() => (pages._more ? events._rows.filter(mayBeUnread).length : Infinity));
-    reading._see(Boolean(this.firstUnread) || this.#unread._isOlder(reading._mark));
+    const mayBeOlder = reading._mark !== undefined && pages._more && startOf(reading._mark, events, pages) === undefined;
+    reading._see(Boolean(this.firstUnread) || mayBeOlder);
     if (events._hasHistory && (!events._thread || this.#channel.offers("mentions"))) reading._report();
     if (events._rows.length >= pages._keepUntil) pages._keepUntil = 0;
     if (pages._trim() || isNew) this.#changed();
@@ -239,6 +247,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** Stops following the channel, without leaving it. */
   close(): void {
     for (const end of this.#ends.splice(0)) end();
+    this.#keeper?.close();
     this.#pages._close();
     this.#reading._close();
     this.#outgoing.close();
@@ -260,7 +269,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       channel.on("starling:repeated", (event) => events._unconfirmed.has(event.mid) && this.#received(event)),
       channel.on("gap", (gap) => pages._load(gap)),
       channel.on("starling:edited", ({ mid, rev, payload }) => {
-        if (!events._change(mid, { rev, payload })) return;
+        const isQuoted = this.#quotes._change(mid, { rev, payload });
+        if (!events._change(mid, { rev, payload })) return isQuoted ? this.#changed() : undefined;
         // An edit that overtakes its message's row can add a mention.
         const item = events._get(mid)!;
         if (this.#isThreadMention(item)) this.#reading._note(item);
@@ -269,15 +279,20 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       channel.on("starling:appended", (piece) => this.#appended(piece)),
       channel.on("starling:deleted", (event: Deleted, ts?: number) => this.#deleted(event, ts)),
       channel.on("starling:read", ({ mid }) => this.#reading._elsewhere(mid, (read) => events._indexOf(read))),
+      // A read that is held back would end the mark.
+      channel.on("starling:marking", () => this.#reading._hurry()),
       channel.onState((state) => {
         if (state === "left" || state === "refused") pages._stale = true;
         else if (state === "joined" && pages._stale) pages._load();
         else if (pages._stale) this.#changed();
-        if (state === "refused") this.#unsent.adopt();
+        if (state !== "refused") return;
+        pages._refused();
+        this.#unsent.adopt();
+        this.#changed();
       }),
-      onVisibility(() => {
+      onFront(channel.client, () => {
         // A hidden page may be closed or frozen at any time.
-        if (isHidden()) this.#reading._hurry();
+        if (!isInFront(channel.client)) this.#reading._hurry();
         else if (this.#seenLater === this.items) this.markRead();
       }),
     ];
@@ -287,6 +302,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #reset(): void {
     this.#events._reset();
     this.#pages._reset();
+    this.#quotes._distrust(true);
     this.#reading._close(false);
     this.#reading = new Reading(this.#channel, () => this.#changed(), this.#events._thread);
     this.#seenLater = undefined;
@@ -297,15 +313,18 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #changed(): void {
     this.#shown = undefined;
     if (this.#ends.length === 0) return;
-    this.#unread._seek(this.#reading._mark);
     this.#watched._load();
+    this.#keeper?.changed();
     this._emit("change");
   }
 
   #show() {
     if (this.#shown) return this.#shown;
-    const items = this.#events._show(this.#outgoing.items, (key) => this.#outgoing.isWithdrawn(key));
-    return (this.#shown = { _items: items, _firstUnread: this.#unread._among(items, this.#reading._mark) });
+    const plain = this.#events._show(this.#outgoing.items, (key) => this.#outgoing.isWithdrawn(key));
+    const items = this.#quotes._attach(plain, this.#pages._isSettled);
+    const mark = this.#events._thread ? undefined : this.#reading._mark;
+    const first = mark && firstUnreadOf(mark, this.#events, this.#pages, items);
+    return (this.#shown = { _items: items, _firstUnread: first });
   }
 
   #wrote(item: Item): void {
@@ -345,7 +364,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const { mid } = item;
     if (!mid) throw new Error("the message is not sent yet");
     const events = this.#events;
-    const changing = { ...item, ...change, related: NONE, counts: undefined, status: "sending" } as Item;
+    const { quoted: _, ...plain } = item;
+    const changing = { ...plain, ...change, related: NONE, counts: undefined, status: "sending" } as Item;
     events._changing.set(mid, changing);
     this.#changed();
     try {
@@ -359,11 +379,13 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #reloading(gap: Gap | undefined): void {
     const { _stale: isStale } = this.#pages;
     this.#reading._reset(Boolean(gap));
+    this.#quotes._distrust();
     if (isStale) this.#unsent.adopt();
-    if ((isStale || gap?.reason === "away") && !this.#events._thread) void this.#reading._load();
+    if ((isStale || gap?.reason === "away") && !this.#events._thread) void this.#reading._load(this.#types);
   }
 
   #loaded(page: readonly Published[]): void {
+    this.#quotes._loaded(page);
     let previous: string | undefined;
     for (const event of page) {
       if (this.#events._isListed(event)) previous = event.mid;
@@ -398,13 +420,12 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (!isListed) reading._skip(event.mid!, events._rows.at(-1)?.mid);
     // A program calls `markRead` after a change.
     if (!isListed && !events._isRelated(event)) return isMention ? this.#changed() : undefined;
-    let item = events._item(event);
+    const item = events._item(event);
     const isNew = !events._get(item.mid);
-    if (isNew && item.own) item = { ...item, key: this.#unsent.keyOf(item.mid) ?? item.key };
     if (isListed) {
       const previous = events._place(item);
       // While the list loads, messages from the history may arrive.
-      if (isNew && isLatest && !pages._latest) reading._arrived(previous);
+      if (isNew && isLatest && !pages._latest) reading._arrived(item.mid, previous);
       pages._trim();
     } else {
       events._set(item);
@@ -428,8 +449,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const [events, pages] = [this.#events, this.#pages];
     const { mid, type, from, at, about } = event;
     if (about && this.loading && events._isCounted) pages._miscounted.add(about);
-    if (events._change(mid, { payload: null, deleted: true })) return this.#changed();
-    this.#reading._deleted(mid);
+    const change = { payload: null, deleted: true } as const;
+    const isQuoted = this.#quotes._change(mid, change);
+    if (events._change(mid, change)) return this.#changed();
+    if (isQuoted) this.#changed();
     // A message that the channel has forgotten has no time, and so no place.
     if (!at) return;
     const [first] = events._rows;

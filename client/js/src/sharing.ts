@@ -9,15 +9,33 @@ import { type ChannelHandle, listHandle, type RoomHandle } from "./hooks/handle.
 import { Inbox, type InboxListOptions } from "./inbox.js";
 import type { MessageList } from "./messages.js";
 import { shared } from "./base/shared.js";
+import type { Identity } from "./connection/identity.js";
 import type { Starling } from "./connection/starling.js";
 
 // Only for @starling/ui, which needs the client of its own release. It can change.
-export { type Author, Identity } from "./connection/identity.js";
+export { isInFront, onFront } from "./base/front.js";
+export { type Cache, fitting, hasStorage, LIMITS } from "./cache/cache.js";
+export { keep } from "./cache/keeper.js";
+export { backoff } from "./base/wait.js";
+export { attempt } from "./base/platform.js";
+export { ABSENCE_MS } from "./connection/device.js";
+export type { Author } from "./connection/identity.js";
+export { onReturn } from "./connection/tabs.js";
 export { subjectOf } from "./connection/token.js";
 export { hold } from "./hooks/hold.js";
 export { type Outbox, type OutboxEvents, type OutboxItem, outboxOf } from "./list/outbox.js";
 export type { Prepare } from "./list/item.js";
 export type { ChannelHandle, RoomHandle };
+
+/** The methods of a client that only @starling/ui uses. */
+export interface Internals {
+  getIdentity(): Identity;
+  expect(member: string | undefined): void;
+  recheck(): void;
+}
+
+/** Only for @starling/ui. */
+export const internalsOf = <E extends object>(client: Starling<E>): Starling<E> & Internals => client;
 
 interface SharedInbox<E extends object> {
   inbox: Inbox<E>;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
 import { Starling } from "@starling/client";
 import { Backend } from "@starling/client/backend";
-import { ai, device, network, says, skip, StarlingChat } from "./lib/ai.mjs";
+import { ai, device, network, says, StarlingChat } from "./lib/ai.mjs";
 import { Gateways, KEY, sign, withKey, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -15,7 +15,7 @@ const approval = [call, { type: "tool-approval-request", toolCallId: "c", approv
 const textOf = ({ parts }) => parts.map((part) => part.text ?? part.output ?? part.data?.at(-1) ?? part.state).join("+");
 const describeChat = ({ messages, status }) => [...messages.map(textOf), status].join(" ");
 
-describe("an AI chat", { skip }, () => {
+describe("an AI chat", () => {
   let gateways, backend;
   let chats = 0;
   const ends = [];
@@ -730,25 +730,13 @@ describe("an AI chat", { skip }, () => {
     }
   });
 
-  /** Keeps only the fields of a turn that the example of ba286212 knows. */
+  /** Stores only those fields of a turn that the chats of ba286212 have. */
   const olderRoute = (it) => (url, request) => {
     const { turn: { message, after, request: id, key }, ...body } = JSON.parse(request.body);
-    if (it.isDown) return new Response("down", { status: 502 });
     return it.route(url, { body: JSON.stringify({ ...body, turn: { message, after, request: id, key } }) });
   };
 
-  test("goes on after a failed question, with a route that drops newer fields", async () => {
-    const it = app();
-    const page = it.tab({ transport: { fetch: olderRoute(it) } });
-    for (const text of ["1", "failed", "2", "3"]) {
-      it.isDown = text === "failed";
-      await page.ask(text);
-    }
-    await it.allShow("1 A1 2 A2 3 A3 ready", page);
-    assert.deepEqual(it.bodies.at(-1).messages.map(textOf), ["1", "A1", "2", "A2", "3"]);
-  });
-
-  test("shows a continued answer whole from the start, also a large one with such a route", async () => {
+  test("shows a continued answer whole from the start, also a large one that an earlier release has stored", async () => {
     for (const [text, isOlder] of [["Wait", false], ["x".repeat(40_000), true]]) {
       const it = app((_, count) => count === 1 ? [...says(text), call] : undefined);
       const page = it.tab(isOlder ? { transport: { fetch: olderRoute(it) } } : {});

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { Backend } from "@starling/client/backend";
-import { ai, device, sdkChat, skip } from "./lib/ai.mjs";
+import { ai, device, sdkChat } from "./lib/ai.mjs";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { answer, dice } from "./lib/script.mjs";
 import { PATIENCE_MS, until } from "./lib/until.mjs";
@@ -97,7 +97,7 @@ function choose(messages, name, d, { mustAsk, mayContinue }) {
   ].filter(Boolean));
 }
 
-describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
+describe("the SDK's chat and ours", { concurrency: 4 }, () => {
   let gateways, backend;
   before(async () => {
     gateways = await Gateways.start(1, ["--set", 'history.rules=[{channels: ["*"], bytes: 4194304}]',
@@ -217,7 +217,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
   }
 });
 
-test("the usual scripts have every type of chunk in the SDK's schema", { skip }, async (t) => {
+test("the usual scripts have every type of chunk in the SDK's schema", async (t) => {
   if (!USUAL.every((seed) => written.has(seed))) return t.skip("not all of them have run");
   // The schema has no list of its types, but its error has one entry for each. That of data parts names none.
   const { error } = await ai.uiMessageChunkSchema().validate({ type: "unknown" });

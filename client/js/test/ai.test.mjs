@@ -8,16 +8,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Starling } from "@starling/client";
 import { Backend } from "@starling/client/backend";
 import { transformSync } from "esbuild";
+import { StarlingChat } from "@starling/client/ai";
+import * as ai from "ai";
+import { MockLanguageModelV4 } from "ai/test";
 import { WebSocket } from "ws";
-import { network, says, sdkChat } from "./lib/ai.mjs";
+import { network, says, sdkChat, setSessionStorage } from "./lib/ai.mjs";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
-import { skip as skipPostgres, startPostgres } from "./lib/postgres.mjs";
+import { skip, startPostgres } from "./lib/postgres.mjs";
 import { until } from "./lib/until.mjs";
 
-const skip = parseInt(process.versions.node, 10) < 22 && "needs Node 22";
-const ai = skip || await import("ai");
-const { MockLanguageModelV4 } = skip || await import("ai/test");
-const { StarlingChat } = skip || await import("@starling/client/ai");
 const { z } = await import("zod");
 
 const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
@@ -35,7 +34,7 @@ function run(source, scope, modules = {}) {
   return module.exports;
 }
 
-describe("an AI chat", { skip }, () => {
+describe("an AI chat", () => {
   let gateways, backend;
   let chats = 0;
   const ends = [];
@@ -111,9 +110,7 @@ describe("an AI chat", { skip }, () => {
     for (const source of [client, channel]) source.on("error", () => {});
     void channel.join({ presence: "none" });
     const stored = options.storage ?? new Map();
-    globalThis.sessionStorage = {
-      getItem: (key) => stored.get(key), setItem: (key, value) => stored.set(key, value), removeItem: (key) => stored.delete(key),
-    };
+    setSessionStorage(stored);
     const chat = new StarlingChat(channel, { transport: new ai.DefaultChatTransport({ fetch: it.route }), ...options });
     const close = () => {
       chat.close();
@@ -270,7 +267,7 @@ describe("an AI chat", { skip }, () => {
     await until(() => it.calls === 4, "both devices to go on");
   });
 
-  test("runs a tool once if a device approves it an hour later, after a restart", { skip: skipPostgres }, async (t) => {
+  test("runs a tool once if a device approves it an hour later, after a restart", { skip }, async (t) => {
     const postgres = await startPostgres();
     t.after(postgres.stop);
     const own = await Gateways.start(1, [

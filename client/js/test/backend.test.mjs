@@ -10,7 +10,6 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Starling } from "@starling/client";
 import * as exported from "@starling/client/backend";
-import { WebSocket } from "ws";
 import { packer, unpacker } from "../build/base/pack.js";
 import { Gateways, KEY, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
@@ -55,7 +54,7 @@ after(async () => {
 
 function connect(sub, options) {
   const getToken = () => signToken(`${tokenSecret}\n`, { sub, info: { name: "Änn 🙂" } });
-  clients.push(new Starling(gateways.url, { getToken, WebSocket, ...options }));
+  clients.push(new Starling(gateways.url, { getToken, ...options }));
   return clients.at(-1);
 }
 
@@ -187,6 +186,21 @@ test("errors say what is wrong, and only temporary ones are repeated", async () 
   assert.throws(() => new Backend({ url: "ws://example.com/ws", key: KEY }), /must be an http/);
   assert.throws(() => new Backend({ url: urls, key: `name ${KEY}` }), ({ message }) => !message.includes(KEY));
   await assert.rejects(signToken("short", { sub: "ann" }), /at least 32 bytes/);
+});
+
+test("a removal or a new role is repeated until it is confirmed", async () => {
+  const answers = [{ removed: true, partial: true }, { removed: false }];
+  assert.deepEqual(await through(async () => Response.json(answers.shift())).removeMembership("a", "ben"), { removed: true });
+  assert.deepEqual(answers, []);
+  const unsure = through(async () => Response.json({ partial: true }), { retries: 0 });
+  const refusal = { code: "unavailable", message: /not all gateways/ };
+  await assert.rejects(unsure.removeMembership("a", "ben"), refusal);
+  await assert.rejects(unsure.setMembership("a", "ben", { role: "guest" }), refusal);
+  await assert.rejects(unsure.updateMembership("a", "ben", { role: "guest" }), refusal);
+  assert.deepEqual(await unsure.updateMembership("a", "ben", { muted: true }), { partial: true });
+  assert.deepEqual(await unsure.addMembership("a", "ben"), { partial: true });
+  const added = { added: true, partial: true };
+  assert.deepEqual(await through(async () => Response.json(added)).setMembership("a", "ann", { role: "owner" }), added);
 });
 
 function signed(body, { secret = WEBHOOK_SECRET, age = 0, sent = body } = {}) {
@@ -358,8 +372,8 @@ test("a writer stores what the AI SDK keeps, also after a stop", async () => {
   }
 });
 
-test("a writer ends with the latest versions at a gateway that knows no final items", async () => {
-  const refusal = () => Response.json({ code: "bad_request", detail: "unknown field: final" }, { status: 400 });
+test("a writer ends with the latest versions if the gateway refuses its final items", async () => {
+  const refusal = () => Response.json({ code: "too_large", detail: "the items are too large" }, { status: 413 });
   const api = through(async (url, init) => (init.body.includes('"final"') ? refusal() : fetch(url, init)));
   const versions = Array.from({ length: 30 }, (_, i) => ({ type: "data-document", id: "1", data: `${i}`.repeat(3_000) }));
   assert.equal(await (await api.open("ai:earlier", { type: "turn" })).pipe(versions), "done");

@@ -44,14 +44,6 @@ test("changes and unread counts need no join, but a client that is not closed", 
   await assert.rejects(client.channel("room").delete("m-1"), { code: "closed" });
 });
 
-test("a gateway of the previous release rejects changes", async () => {
-  it.fake.answers.delete("edit");
-  const { channel, conn } = await it.joined();
-  const edited = assert.rejects(channel.edit("m-1", 1), { name: "RefusedError", code: "unknown_type", request: "edit" });
-  conn.error(await conn.received("edit"), { code: "unknown_type", message: "unknown type edit" });
-  await edited;
-});
-
 test("listeners get each change once, also during a move, and '*' gets none", async () => {
   const { client, channel, conn } = await it.joined();
   const [lines, changes] = [record(channel), recordChanges(channel)];

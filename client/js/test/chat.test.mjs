@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { Starling } from "@starling/client";
 import { MessageList } from "@starling/client/messages";
-import { WebSocket } from "ws";
 import { Gateways, sign, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -20,7 +19,7 @@ afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
 /** Opens a list that notes each message that it shows twice. */
 async function open(member, name = "room", options = { about: { reaction: "mid" } }) {
   const client = new Starling(
-    gateways.url, { WebSocket, getToken: () => sign(member, 3_600), backoff: { firstMs: 50, maxMs: 500 } },
+    gateways.url, { getToken: () => sign(member, 3_600), backoff: { firstMs: 50, maxMs: 500 } },
   );
   clients.push(client);
   const channel = client.channel(name);

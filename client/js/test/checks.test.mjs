@@ -9,7 +9,6 @@ import { after, before, test } from "node:test";
 import { Starling } from "@starling/client";
 import { checkHandler } from "@starling/client/backend";
 import { MessageList } from "@starling/client/messages";
-import { WebSocket } from "ws";
 import { Gateways, sign, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -46,7 +45,7 @@ after(async () => {
 
 test("failed checks of a join and a message lose and reorder nothing, and a refusal shows its reason", async (t) => {
   const [ada, ben] = ["ada", "ben"].map((member) => {
-    const client = new Starling(gateways.url, { WebSocket, token: sign(member, 3_600) });
+    const client = new Starling(gateways.url, { token: sign(member, 3_600) });
     client.on("error", ({ code }) => assert.equal(code, "unavailable"));
     t.after(() => client.close());
     return client.channel("room");

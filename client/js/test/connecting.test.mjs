@@ -239,25 +239,22 @@ test("gaps and errors go to their channel", async () => {
   assert.deepEqual(lines, ["gap lost", "error rate_limited"]);
 });
 
-const skip = globalThis.WebSocket && "this Node has a WebSocket";
-test("a missing WebSocket is reported when the client connects", { skip }, async () => {
+test("a missing WebSocket is reported when the client connects", async (t) => {
+  const { WebSocket } = globalThis;
+  const restore = () => { globalThis.WebSocket = WebSocket; };
+  t.after(restore);
+  globalThis.WebSocket = undefined;
   const client = new Starling(it.fake.url);
-  const problem = { name: "StarlingError", code: "invalid_options", message: /npm package ws/ };
+  it.clients.push(client);
+  const problem = { name: "StarlingError", code: "invalid_options", message: /no global WebSocket/ };
   await assert.rejects(client.channel("room").join(), problem);
   assert.equal(client.status.phase, "failed");
-  globalThis.WebSocket = (await import("ws")).WebSocket;
-  try {
-    await client.channel("room").join();
-  } finally {
-    delete globalThis.WebSocket;
-    await client.close();
-  }
+  restore();
+  await client.channel("room").join();
 });
 
 test("the URL may have any of four schemes and keeps its query", async () => {
-  const client = new Starling(
-    `${it.fake.url.replace("ws:", "http:")}?app=7`, { member: "ada", WebSocket: (await import("ws")).WebSocket },
-  );
+  const client = new Starling(`${it.fake.url.replace("ws:", "http:")}?app=7`, { member: "ada" });
   it.clients.push(client);
   await client.channel("room").join();
   assert.equal(it.fake.conns[0].query.get("app"), "7");

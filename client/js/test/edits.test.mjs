@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { Starling } from "@starling/client";
 import { sse } from "@starling/client/sse";
-import { WebSocket } from "ws";
 import { Gateways, sign, withTokens } from "./lib/gateways.mjs";
 import { record } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
@@ -29,7 +28,7 @@ class Blocked extends EventTarget {
 /** Joins a channel, and records its events and changes. */
 async function enter(member, name, options) {
   const getToken = () => sign(member, 3_600, { info: { name: member.toUpperCase() } });
-  const client = new Starling(gateways.url, { WebSocket, getToken, backoff: { firstMs: 50, maxMs: 500 }, ...options });
+  const client = new Starling(gateways.url, { getToken, backoff: { firstMs: 50, maxMs: 500 }, ...options });
   clients.push(client);
   const channel = client.channel(name);
   const lines = record(channel);

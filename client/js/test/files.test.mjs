@@ -12,6 +12,7 @@ import { Backend } from "@starling/client/backend";
 import { fileAddress, uploadFile } from "@starling/client/files";
 import { WebSocket } from "ws";
 import { Gateways, KEY, sign, withTokens } from "./lib/gateways.mjs";
+import { SECRET, taggedMovie } from "./lib/pictures.mjs";
 import { skip, startPostgres } from "./lib/postgres.mjs";
 import { outcome, simulateJoined } from "./lib/simulation.mjs";
 import { until } from "./lib/until.mjs";
@@ -95,6 +96,14 @@ describe("with real gateways", { skip }, () => {
   const cut = (request) => void request.once("data", () => request.socket.destroy());
   const answer = (status, body) => (request, response) => void request.resume().on("end", () => response.writeHead(status).end(body));
   const expire = (request) => Boolean(request.url = request.url.replace("token=", "token=x"));
+
+  test("a video loses its location, unless the app keeps it", async (t) => {
+    const { room } = member(t, "vera");
+    for (const keepLocation of [undefined, true]) {
+      const { id } = await uploadFile(room, new Blob([taggedMovie()]), { keepLocation });
+      assert.equal((await load((await fileAddress(room, { id })).url)).includes(SECRET), Boolean(keepLocation));
+    }
+  });
 
   test("a member uploads behind a path prefix, and readers load the file until its message is deleted", async (t) => {
     const { url } = await proxy(t);

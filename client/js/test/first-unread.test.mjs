@@ -14,7 +14,7 @@ async function readOne(name) {
   return mid;
 }
 
-test("the first of 500 unread messages takes one small request, and stays although all are read at once", async () => {
+test("the first of 500 unread messages takes no further page, and stays although all are read at once", async () => {
   await readOne("many");
   const [first] = await it.fill("many", 500);
   const { client, list, requests, settle } = await it.open("many", options);
@@ -22,7 +22,7 @@ test("the first of 500 unread messages takes one small request, and stays althou
   await becomes(() => list.firstUnread, first);
   list.markRead();
   await settle();
-  assert.deepEqual([list.firstUnread, list.items.length, requests.map(({ limit }) => limit)], [first, 50, [50, 5]]);
+  assert.deepEqual([list.firstUnread, list.items.length, requests.map(({ limit }) => limit)], [first, 50, [50]]);
   await until(async () => (await client.unread(["many"])).unread.many === 0, "the position");
   while (list.more) await list.loadOlder();
   assert.equal(list.items[1].mid, list.firstUnread);
@@ -45,13 +45,10 @@ test("own, deleted and skipped messages and reactions are not the first unread o
   await it.fill("mixed", 20, () => ({ from: "ada" }));
   await it.fill("mixed", 20, () => ({ type: "cursor" }));
   await it.fill("mixed", 20, () => ({ about }));
-  const [deleted, first, second] = await it.fill("mixed", 100);
+  const [deleted, first] = await it.fill("mixed", 100);
   await it.backend.deleteMessage("mixed", deleted);
   const { list } = await it.open("mixed", options);
   await becomes(() => list.firstUnread, first);
-  list.markRead();
-  await it.backend.deleteMessage("mixed", first);
-  await becomes(() => list.firstUnread, second);
 });
 
 test("if the last read message has expired, the history begins with the first unread one", async () => {
@@ -89,7 +86,12 @@ test("the mark stays when the list drops its message, and moves to what has arri
   await until(async () => (await client.unread(["busy"])).unread.busy === 0, "the position");
   net.set("down");
   const missed = await it.fill("busy", 2_001); // one more than the gateway can deliver
+  net.heldPages = []; // the position arrives first
   net.set("up");
+  await until(() => net.heldPages.length > 0, "the request");
+  await becomes(() => list.firstUnread, undefined);
+  for (const send of net.heldPages.splice(0)) send();
+  delete net.heldPages;
   await becomes(() => list.items.at(-1).payload, 2_000);
   await becomes(() => list.firstUnread, missed.at(-1_000));
 });

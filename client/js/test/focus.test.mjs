@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
 import { outcome, simulate, simulateJoined } from "./lib/simulation.mjs";
+import { storageIn } from "./lib/tab.mjs";
 
 const token = (claims) => `e30.${Buffer.from(JSON.stringify({ sub: "ada", ...claims })).toString("base64url")}.x`;
 
@@ -77,7 +78,7 @@ function signingIn(t) {
     if (fails) throw new Error("offline");
     return text ?? token({ sub });
   };
-  const simulation = simulate(t, { getToken });
+  const simulation = simulate(t, { getToken, member: undefined });
   const sent = [];
   const accept = simulation.fake.accept.bind(simulation.fake);
   simulation.fake.accept = (socket, request) => {
@@ -138,7 +139,7 @@ for (const [how, act, expected] of [
 ]) {
   test(`a message that was written while getToken had never answered ${how}`, async (t) => {
     let route = ROUTES.fails;
-    const { client, room, conns, tick } = simulate(t, { getToken: () => route() });
+    const { client, room, conns, tick } = simulate(t, { getToken: () => route(), member: undefined });
     outcome(room.join());
     const list = new MessageList(room);
     list.send("message", "hello");
@@ -152,13 +153,11 @@ for (const [how, act, expected] of [
   });
 }
 
-/** Gives the tab a sessionStorage. Returns a function that loads the page anew, and joins "room". */
+/** Gives the tab a localStorage. Returns a function that loads the page anew, and joins "room". */
 function tab(t) {
-  const stored = new Map();
-  globalThis.sessionStorage = {
-    getItem: (name) => stored.get(name) ?? null, setItem: stored.set.bind(stored), removeItem: stored.delete.bind(stored),
-  };
-  t.after(() => delete globalThis.sessionStorage);
+  const stored = {};
+  globalThis.window = { localStorage: storageIn(() => stored) };
+  t.after(() => delete globalThis.window);
   return (options) => {
     t.mock.restoreAll();
     return simulateJoined(t, options);
@@ -168,7 +167,7 @@ function tab(t) {
 async function shownAfter(reload) {
   const { room, tick } = await reload();
   const list = new MessageList(room);
-  await tick();
+  await tick(15_000); // The previous page was killed.
   return list.items.map(({ payload, status }) => `${payload} ${status}`);
 }
 
@@ -210,7 +209,7 @@ test("a member who may no longer join still gets the unsent texts after a reload
   outcome(room.join());
   await tick();
   conns[0].error(conns[0].last("join"), { code: "forbidden", message: "not a member" });
-  await tick();
+  await tick(10_000);
   assert.deepEqual(list.items.map(({ payload, status }) => `${payload} ${status}`), ["hello failed"]);
 });
 
@@ -218,7 +217,7 @@ for (const [how, end] of [["another member's token", () => {}], ["close()", (cli
   test(`after ${how}, a reload does not give the previous member what followed connect()`, async (t) => {
     const reload = tab(t);
     let sub = "ada";
-    const { client, room, fake, tick } = await reload({ getToken: () => token({ sub }) });
+    const { client, room, fake, tick } = await reload({ getToken: () => token({ sub }), member: undefined });
     fake.answers.delete("welcome");
     sub = "ben";
     client.connect();

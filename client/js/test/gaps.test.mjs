@@ -9,7 +9,7 @@ import { Inbox } from "@starling/client/inbox";
 import { Memberships } from "@starling/client/memberships";
 import { MessageList } from "@starling/client/messages";
 import { followLatest } from "../build/hooks/follow.js";
-import { device, network, says, skip as skipAI } from "./lib/ai.mjs";
+import { device, network, says } from "./lib/ai.mjs";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { skip, startPostgres } from "./lib/postgres.mjs";
 import { until } from "./lib/until.mjs";
@@ -149,7 +149,7 @@ describe("a page that has stayed open", { skip }, () => {
     await page.shows("a B | x | B | B 2 | ben");
   });
 
-  test("shows the turns of an AI chat that a restored backup has", { skip: skipAI }, async () => {
+  test("shows the turns of an AI chat that a restored backup has", async () => {
     const ask = async (text) => {
       const message = { id: text, role: "user", parts: [{ type: "text", text }] };
       const writer = await backend.open("ai", { type: "turn", from: "ada", payload: { message, request: text, key: text } });

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { Starling } from "@starling/client";
-import { WebSocket } from "ws";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { record } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
@@ -20,7 +19,7 @@ after(() => gateways?.stop());
 afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
 
 async function enter(member, name, options) {
-  const client = new Starling(gateways.url, { member, WebSocket, backoff: { firstMs: 200, maxMs: 1_000 } });
+  const client = new Starling(gateways.url, { member, backoff: { firstMs: 200, maxMs: 1_000 } });
   clients.push(client);
   const channel = client.channel(name);
   const lines = record(channel);

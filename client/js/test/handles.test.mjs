@@ -18,7 +18,7 @@ const react = await import("@starling/client/react");
 const vue = await import("@starling/client/vue");
 const { sign } = await import("./lib/gateways.mjs");
 const { outcome, simulateJoined } = await import("./lib/simulation.mjs");
-const { openTab } = await import("./lib/tab.mjs");
+const { forgetUnsent, openTab } = await import("./lib/tab.mjs");
 
 // Each mounts a component that calls a hook with the argument of `show`. `got` returns its plain values.
 const FRAMEWORKS = {
@@ -67,6 +67,7 @@ const shown = (view) => view.got().items.map(({ payload, status }) => `${payload
 for (const [framework, { act, mount }] of Object.entries(FRAMEWORKS)) describe(framework, () => {
   /** Starts a simulated client. Its `open` mounts a component. */
   async function start(t, options) {
+    forgetUnsent();
     const simulation = await simulateJoined(t, options);
     const tick = (ms) => act(() => simulation.tick(ms));
     async function open(use, argument) {
@@ -300,6 +301,17 @@ for (const [framework, { act, mount }] of Object.entries(FRAMEWORKS)) describe(f
     await view.unmount();
     outcome(hide("a"));
     assert.deepEqual(conn.all("membership").map(({ payload }) => payload), [{ channel: "a", muted: true }, { channel: "a", hidden: true }]);
+  });
+
+  test("useInbox() marks a room as unread, and ends that even after unmounting", async (t) => {
+    const { conn, open } = await start(t);
+    const view = await open((hooks) => hooks.useInbox());
+    const { markUnread } = view.got();
+    outcome(markUnread("a"));
+    await view.unmount();
+    outcome(markUnread("b", false));
+    const changes = conn.all("membership").map(({ payload }) => payload);
+    assert.deepEqual(changes, [{ channel: "a", markedUnread: true }, { channel: "b", markedUnread: false }]);
   });
 
   test("two useInbox() share their requests and entries, until the last one is gone", async (t) => {

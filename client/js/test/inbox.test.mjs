@@ -62,7 +62,7 @@ test("entries move between the loaded pages and the others without a hole", asyn
 test("a page that crosses a sign-in brings no entry of the previous member back", async (t) => {
   let sub = "ann";
   const getToken = () => `e30.${btoa(JSON.stringify({ sub }))}.x`.replaceAll("=", "");
-  const { client, conns, tick, answer } = await opened(t, { limit: 2 }, { getToken });
+  const { client, conns, tick, answer } = await opened(t, { limit: 2 }, { getToken, member: undefined });
   sub = "ben";
   client.connect();
   conns[0].reply(conns[0].last("inbox"), { channels: [entry("a9")], next: "after a" });
@@ -147,7 +147,7 @@ test("the total needs requests only once it is read, one at a time, and none wit
   assert.deepEqual(await unread(), [3, 2]);
 });
 
-test("with an old gateway, the total is that of the loaded rooms, until the next connection", async (t) => {
+test("after a refusal, the total is that of the loaded rooms, until the next connection", async (t) => {
   const { inbox, client, conns, errors, tick, totals, page, changed, unread, count } = await counting(t, "more");
   await unread();
   conns[0].error(totals()[0], { code: "bad_request" });
@@ -366,7 +366,7 @@ test("in a room of 5,000, many changes of members cause one reload, at a random 
   live.close();
 });
 
-test("memberships keep the furthest positions, and load again for a new member of an old gateway, and after a reconnect", async (t) => {
+test("memberships keep the furthest positions, and load again after a reconnect", async (t) => {
   const { room, conn, conns, tick } = await simulateJoined(t);
   const live = new Memberships(room);
   const seen = (member, at) => conn.send("starling:seen", { channel: "room", member, read: `m-${at}`, at });
@@ -383,11 +383,6 @@ test("memberships keep the furthest positions, and load again for a new member o
   assert.deepEqual([await readers(5), await readers(5, "ben"), await readers(7)], ["ben,cleo", "cleo", "cleo"]);
   assert.deepEqual(live.seenBy({ ts: 1 }), [], "an unsent message has the time of this device");
 
-  conn.send("presence:join", { channel: "room", memberId: "dan", memberCount: 2 });
-  await tick();
-  answer([...all, { member: "dan" }]);
-  await tick();
-  assert.deepEqual([conn.all("memberships").length, live.entries.at(-1)], [2, { member: "dan" }]);
   conn.socket.terminate();
   await tick(1_000);
   assert.equal(conns[1].all("memberships").length, 1);

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Starling } from "@starling/client";
-import { WebSocket } from "ws";
 import { Gateways } from "./lib/gateways.mjs";
 import { record } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
@@ -19,14 +18,14 @@ before(async () => {
 after(() => gateways?.stop());
 
 test("publishes above the rate limit are delayed, on the same connection", async () => {
-  const [ada, ben] = ["ada", "ben"].map((member) => new Starling(gateways.url, { member, WebSocket }));
+  const [ada, ben] = ["ada", "ben"].map((member) => new Starling(gateways.url, { member }));
   const lines = record(ben.channel("room"));
   await Promise.all([ada, ben].map((client) => client.channel("room").join()));
   const { connId } = ada.status;
   await Promise.all(Array.from({ length: 80 }, (_, n) => ada.channel("room").publish("n", n)));
   const numbers = () => lines.filter((line) => line.startsWith("n ")).map((line) => Number(line.slice(2)));
   await until(() => numbers().length === 80, "all");
-  assert.deepEqual(numbers().sort((a, b) => a - b), Array.from({ length: 80 }, (_, n) => n), "each arrives once");
+  assert.deepEqual(numbers(), Array.from({ length: 80 }, (_, n) => n), "each arrives once, in order");
   assert.equal(ada.status.connId, connId);
   const metrics = await (await fetch(`http://127.0.0.1:${gateways.list[0].admin}/metrics`)).text();
   assert.match(metrics, /starling_limit_hits_total\{limit="rateLimits\.perConnection\.messagesPerSecond"\} \d+/);

@@ -202,7 +202,7 @@ for (const [outcome, status] of [["is accepted", "sent"], ["times out", "failed"
     await answer([]);
     list.send("message", 1);
     const [{ key }] = list.items;
-    await events(own(1));
+    await events([1, { from: "ada", key }]);
     await frame("gap");
     await answer([]);
     assert.deepEqual(shown(), [[key, "sending"]]);
@@ -219,12 +219,12 @@ for (const order of [
 ]) {
   test(`an own message is shown once if the reply names its copy: ${order}`, async (t) => {
     const { fake, list, conn, tick, answer, events, frame } = await opened(t);
-    const [row, copy] = [1, 2].map((n) => [n, { from: "ada", payload: "hi", offset: "o" }]);
+    const attempt = (n) => [n, { from: "ada", payload: "hi", offset: "o", key: conn.last("publish").payload.key }];
     const steps = {
-      row: () => events(row),
-      copy: () => events(copy),
+      row: () => events(attempt(1)),
+      copy: () => events(attempt(2)),
       gap: () => frame("gap"),
-      page: () => answer([row]),
+      page: () => answer([attempt(1)]),
       reply: () => conn.reply(conn.last("publish"), { mid: "m-2" }),
     };
     fake.answers.delete("publish");
@@ -467,7 +467,7 @@ test("a message that has timed out is replaced by its event", async (t) => {
   await tick(100_000);
   const [{ key, status, error }] = list.items;
   assert.deepEqual([status, error.code], ["failed", "timeout"]);
-  assert.deepEqual([await events(own(1)), list.items[0].key, list.items[0].status], ["1", key, "sent"]);
+  assert.deepEqual([await events([1, { from: "ada", key }]), list.items[0].key, list.items[0].status], ["1", key, "sent"]);
 });
 
 test("the info of own messages comes only from own messages", async (t) => {

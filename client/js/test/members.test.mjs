@@ -7,6 +7,7 @@ import { Backend } from "@starling/client/backend";
 import { MessageList } from "@starling/client/messages";
 import { WebSocket } from "ws";
 import { Gateways, KEY, sign, withTokens } from "./lib/gateways.mjs";
+import { storageIn } from "./lib/tab.mjs";
 import { until } from "./lib/until.mjs";
 
 let gateways, backend, count = 0;
@@ -321,19 +322,20 @@ test("a message from before a reload is not sent as a member who has just signed
   const it = await signedIn(t);
   const { client, rooms: [, { name }] } = it;
   const item = { key: "k", type: "message", payload: "unsent", ts: Date.now(), status: "sending" };
-  const stored = new Map([[`starling ${JSON.stringify([it.ann, name])}`, JSON.stringify([{ item }])]]);
-  globalThis.sessionStorage = { getItem: (key) => stored.get(key), setItem() {}, removeItem() {} };
-  t.after(() => delete globalThis.sessionStorage);
+  const items = {};
   await client.close();
-  const reloaded = new Starling(gateways.url, { getToken: () => sign(it.user, 600), WebSocket });
+  const storage = storageIn(() => items);
+  const reloaded = new Starling(gateways.url, { getToken: () => sign(it.user, 600), WebSocket, storage });
+  await reloaded.getDevice().set(it.ann, `unsent ${item.ts} k ${name}`, JSON.stringify({ item }));
   t.after(() => reloaded.close());
   const room = reloaded.channel(name);
   await room.join();
-  it.user = it.ben;
+  Object.assign(it, { user: it.ben, isShown: false });
+  const list = new MessageList(room);
+  list.on("change", () => (it.isShown ||= list.items.some(({ payload }) => payload === "unsent")));
   reloaded.connect();
-  assert.deepEqual(new MessageList(room).items.map(({ payload }) => payload), ["unsent"]);
   await room.publish("message", "by ben");
-  assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+  assert.deepEqual([it.isShown, await it.stored()], [true, ["ann: by ann", "ben: by ben"]]);
 });
 
 test("taking back a message that has arrived fails if another member signs in", async (t) => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
+import { Identity } from "../build/connection/identity.js";
 import { remember } from "../build/list/item.js";
 import { suite } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
@@ -40,12 +41,15 @@ class Fake {
   name = "room";
   state = "joined";
   read = [];
-  client = { status: { memberId: "ada" }, unread: async () => ({ unread: {}, read: {} }) };
+  client = {
+    status: { memberId: "ada" }, getIdentity: () => new Identity(),
+  };
   #listeners = {};
   on(type, listener) {
     (this.#listeners[type] ??= []).push(listener);
     return () => {};
   }
+  async request() { return { unread: {}, read: {} }; }
   onState() { return () => {}; }
   may() { return true; }
   offers() { return false; }
@@ -150,7 +154,7 @@ for (const [name, first, second] of [
     conn.event("m-4", 4);
     await shows(list, '1 2 3 4 {"text":"hi"}…');
     const send = {
-      event: () => conn.event("m-5", { text: "hi" }, { from: "ada" }),
+      event: () => conn.event("m-5", { text: "hi" }, { from: "ada", key }),
       reply: () => conn.reply(publish, { mid: "m-5" }),
     };
     send[first]();
@@ -182,21 +186,9 @@ test("the same text from another device is a message of its own", async () => {
   list.send("message", "ok");
   const publish = await conn.received("publish");
   conn.event("m-4", "ok", { from: "ada" }); // from the phone
-  await shows(list, '1 2 3 "ok"');
-  conn.reply(publish, { mid: "m-5" });
-  await shows(list, '1 2 3 "ok" "ok"');
-  conn.event("m-5", "ok", { from: "ada" });
-  conn.event("m-6", 6);
-  await shows(list, '1 2 3 "ok" "ok" 6');
-  list.send("message", "no");
-  conn.event("m-7", "no", { from: "ada" }); // from the phone, which may write here
-  await shows(list, '1 2 3 "ok" "ok" 6 "no"');
-  conn.error(await conn.received("publish", 1), { code: "forbidden", message: "read only" });
-  await shows(list, '1 2 3 "ok" "ok" 6 "no" "no"!');
-  assert.equal(new Set(list.items.map(({ key }) => key)).size, 8, "keys are unique");
-  list.send("message", "hm");
-  conn.event("m-8", "hm", { from: "ada", type: "note" });
-  await shows(list, '1 2 3 "ok" "ok" 6 "no" "hm" "no"! "hm"…');
+  await shows(list, '1 2 3 "ok" "ok"…');
+  conn.event("m-5", "changed by a check", { from: "ada", key: publish.payload.key });
+  await shows(list, '1 2 3 "ok" "changed by a check"');
 });
 
 test("a refused message stays with the error, until it is sent again or discarded", async () => {
@@ -225,10 +217,10 @@ test("a message that was accepted before the connection broke is shown once", as
   const { conn, list } = await opened();
   const seen = record(list);
   list.send("message", "hi");
-  await conn.received("publish");
+  const { key } = (await conn.received("publish")).payload;
   conn.socket.terminate();
   const next = await it.fake.conn(1);
-  next.event("m-4", "hi", { from: "ada" });
+  next.event("m-4", "hi", { from: "ada", key });
   next.reply(await next.received("publish"), { mid: "m-4" });
   next.reply(await next.received("history"), page(1, 3));
   next.event("m-5", 5);
@@ -539,7 +531,7 @@ test("signals and late answers change nothing, and requests without an answer ar
   await channel.answer([1]);
   channel.event(2, { signal: true });
   list.send("message", 3);
-  channel.event(3, { from: "ada" });
+  channel.event(3, { from: "ada", key: list.items[1].key });
   await fails(channel.refusePublish, "TimeoutError");
   assert.equal(shown(list), "1 3");
 
@@ -604,7 +596,7 @@ test("unread messages that are not loaded are marked once they are", async () =>
   const { conn, list } = await unread("m-8", page(11, 14));
   assert.equal(list.firstUnread, undefined);
   const older = list.loadOlder();
-  conn.reply(await conn.received("history", 2), page(7, 10)); // the request for the first one gets no answer
+  conn.reply(await conn.received("history", 1), page(7, 10));
   await older;
   assert.equal(list.firstUnread, "m-9");
 });

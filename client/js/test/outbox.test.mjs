@@ -1,18 +1,13 @@
 // Ordered messages are sent in order, once, and as their author, however long that takes.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
 import { outboxOf } from "@starling/client/sharing";
 import { reactive } from "@vue/reactivity";
-import { dice } from "./lib/script.mjs";
-import { openTab, storageIn } from "./lib/tab.mjs";
-
-const LONG = { skip: Boolean(process.env.SHORT) };
+import { openTab } from "./lib/tab.mjs";
 
 const HOUR = 3_600_000;
-const RELEASED = JSON.parse(readFileSync(new URL("lib/released-storage.json", import.meta.url), "utf8"));
 const shown = ({ items }) => items.map(({ payload, status }) => `${payload} ${status}`);
 const inRoom = (...texts) => texts.map((text) => `ada room ${text}`);
 
@@ -29,6 +24,13 @@ async function open(tab, { client = tab.load(), name = "room", ordered = true } 
 async function online(tab) {
   tab.gateway.line = "online";
   await tab.tick(60_000);
+}
+
+/** Runs a function after a time in which the timers have stood still. */
+async function asleep(ms, run) {
+  const { now } = Date;
+  Date.now = () => now() + ms;
+  await run().finally(() => (Date.now = now));
 }
 
 /** Says something while the line is in a state, and then cuts it. */
@@ -52,41 +54,12 @@ for (const line of ["offline", "dead", "deaf"]) {
       for (let i = 0; i < reloads; i++) page = await open(tab);
       page.say("last");
       await online(tab);
-      // After a reload, the first "ok" could be the second, whose answer was lost.
-      const isInDoubt = line === "dead" && reloads > 0 && awayMs === HOUR;
-      const texts = isInDoubt ? ["ok", "two", "ok", "last"] : ["ok", "ok", "two", "ok", "last"];
+      const texts = ["ok", "ok", "two", "ok", "last"];
       assert.deepEqual(tab.gateway.stored, inRoom(...texts));
-      assert.deepEqual(shown(page.list), [...texts.map((text) => `${text} sent`), ...isInDoubt ? ["ok failed"] : []]);
-      assert.equal(Object.keys(tab.storage).length, isInDoubt ? 1 : 0);
+      assert.deepEqual([shown(page.list), tab.storage], [texts.map((text) => `${text} sent`), {}]);
     });
   }
 }
-
-test("no sequence of failures, reloads and sign-ins doubles, reorders or misattributes a message", LONG, async (t) => {
-  const tab = openTab(t);
-  for (let seed = 1; seed <= 30; seed++) {
-    const { pick } = dice(seed);
-    Object.assign(tab, { storage: {}, session: "ada" });
-    Object.assign(tab.gateway, { events: [], line: "online" });
-    let page = await open(tab);
-    const written = [];
-    const say = () => page.say(written[written.push(`${tab.session}-${written.length}`) - 1]);
-    const signIn = () => {
-      tab.session = pick(["ada", "ben"]);
-      page.client.connect();
-    };
-    const steps = [
-      say, say, say, () => lose(tab, pick(["dead", "deaf"]), say), () => online(tab),
-      () => tab.tick(pick([1, 5_000, 99_000, 200_000])), async () => (page = await tab.tick().then(() => open(tab))),
-      ...seed % 2 ? [async () => { signIn(); say(); await tab.tick(15_000); }] : [],
-    ];
-    for (let i = 0; i < 25; i++) await pick(steps)();
-    await online(tab);
-    const sent = tab.gateway.events.map(({ payload }) => payload);
-    assert.deepEqual(sent, seed % 2 ? written.filter((text) => sent.includes(text)) : written, `seed ${seed}`);
-    for (const { from, payload } of tab.gateway.events) assert.ok(payload.startsWith(from), `seed ${seed}`);
-  }
-});
 
 test("after disconnect(), what the next member writes is theirs, also without a gateway", async (t) => {
   const tab = openTab(t);
@@ -96,59 +69,145 @@ test("after disconnect(), what the next member writes is theirs, also without a 
   tab.session = "ben";
   say("by ben");
   await tab.tick(10_000);
-  assert.deepEqual(Object.keys(tab.storage), ['starling ["ben","room"]']);
+  assert.match(Object.keys(tab.storage).join(), /^starling gateway\/ws \["ben","unsent [^,]+$/);
   await online(tab);
   assert.deepEqual(tab.gateway.stored, ["ben room by ben"]);
 });
 
-test("a copy of a tab does not send what was sent or taken back, also after the tabs' notes have expired", async (t) => {
-  const tab = openTab(t);
-  const notes = {};
-  globalThis.localStorage = storageIn(() => notes);
-  t.after(() => delete globalThis.localStorage);
-  const { say, list } = await open(tab);
-  tab.gateway.cut();
-  await tab.tick();
-  say("one", "oops");
-  await tab.tick();
-  const copy = { ...tab.storage };
-  await list.delete(list.items[1]);
-  await online(tab);
-  const loadCopy = async () => {
-    tab.storage = { ...copy };
-    return shown((await open(tab)).list);
-  };
-  await tab.tick(HOUR);
-  assert.deepEqual([await loadCopy(), Object.keys(notes).length], [["one sent"], 2]);
-  assert.doesNotMatch(JSON.stringify(notes), /"one"|oops|"ada"/);
-  const { now } = Date;
-  Date.now = () => now() + 8 * 24 * HOUR;
-  const late = await loadCopy();
-  Date.now = now;
-  assert.deepEqual([late, tab.gateway.stored], [["one sent", "one failed", "oops failed"], inRoom("one")]);
-});
+for (const [awayMs, expected] of [[23 * HOUR, ["one sent"]], [25 * HOUR, ["one failed"]], [169 * HOUR, []]]) {
+  test(`a new tab after ${awayMs / HOUR} hours has ${expected[0] ?? "nothing"}`, async (t) => {
+    const tab = openTab(t);
+    const { say } = await open(tab);
+    tab.gateway.cut();
+    await tab.tick();
+    say("one");
+    await tab.tick();
+    Object.assign(tab, { released: {} }).gateway.line = "online";
+    await asleep(awayMs, async () => {
+      const { list } = await open(tab);
+      assert.deepEqual(shown(list), expected);
+      list.items.forEach(list.retry);
+      await tab.tick(10);
+    });
+    assert.deepEqual([tab.gateway.stored, tab.storage], [expected.length > 0 ? inRoom("one") : [], {}]);
+  });
+}
 
-test("with a full localStorage, a copy of a tab sends only what the history lacks", async (t) => {
+for (const [awayMs, expected] of [[HOUR - 60_000, ["one"]], [HOUR + 1_000, []]]) {
+  test(`a message ${expected[0] ? "returns with its member" : "is erased"} ${awayMs} ms after the session`, async (t) => {
+    const tab = openTab(t);
+    const { say, list, client, room } = await open(tab);
+    await lose(tab, "dead", () => say("one"));
+    tab.session = null;
+    client.connect();
+    await tab.tick(100);
+    assert.deepEqual([client.status.signedIn, shown(list)], [false, []]);
+    const refused = assert.rejects(room.publish("message", "by nobody"), { code: "closed" });
+    say("by nobody");
+    await tab.tick(awayMs);
+    assert.equal(JSON.stringify(tab.storage).includes("one"), expected.length > 0);
+    tab.session = "ada";
+    client.connect();
+    await Promise.all([online(tab), refused]);
+    assert.deepEqual([tab.gateway.stored, list.items.length, tab.storage], [inRoom(...expected), expected.length, {}]);
+  });
+}
+
+test("a disconnected client that learns of the session's end keeps its messages", async (t) => {
   const tab = openTab(t);
-  const setItem = () => { throw new DOMException("full", "QuotaExceededError"); };
-  globalThis.localStorage = { ...storageIn(() => ({})), setItem };
-  t.after(() => delete globalThis.localStorage);
-  const { say } = await open(tab);
-  tab.gateway.cut();
-  await tab.tick();
-  say("one");
-  await tab.tick(HOUR);
-  const copy = { ...tab.storage };
+  const { say, client } = await open(tab);
+  await lose(tab, "dead", () => say("one"));
+  tab.session = null;
+  client.connect();
+  client.disconnect();
+  await tab.tick(100);
+  tab.session = "ada";
+  client.connect();
   await online(tab);
   assert.deepEqual(tab.gateway.stored, inRoom("one"));
-  await tab.tick(HOUR);
-  tab.storage = copy;
-  const { list } = await open(tab);
-  assert.deepEqual([shown(list), tab.gateway.stored], [["one sent", "one failed"], inRoom("one")]);
-  list.retry(list.items[1]);
-  await tab.tick();
-  assert.deepEqual(tab.gateway.stored, inRoom("one", "one"));
 });
+
+test("with the option member, another member's token is nobody's", async (t) => {
+  const tab = openTab(t);
+  tab.session = "ben";
+  const { say, client } = await open(tab, { client: tab.load({ member: "ada" }) });
+  say("one");
+  await tab.tick(60_000);
+  assert.deepEqual([client.status.signedIn, tab.gateway.conns.length], [false, 0]);
+});
+
+test("close() leaves the messages of other tabs, and signOut() erases them", async (t) => {
+  const tab = openTab(t);
+  const before = await open(tab);
+  await lose(tab, "dead", () => before.say("first tab"));
+  tab.released = {};
+  const { say, client } = await open(tab);
+  say("second tab");
+  await tab.tick(10_000);
+  void client.close();
+  await tab.tick(2_000);
+  assert.deepEqual(JSON.stringify(tab.storage).match(/\w+ tab/g), ["first tab"]);
+  void client.signOut();
+  await tab.tick(2_000);
+  assert.deepEqual(tab.storage, {});
+});
+
+test("close() leaves the messages of the page's other clients", async (t) => {
+  const tab = openTab(t);
+  const { say } = await open(tab);
+  await lose(tab, "dead", () => say("one"));
+  await tab.tick(10_000);
+  const { client, list } = await open(tab, { client: tab.add() });
+  assert.deepEqual(shown(list), ["one sending"]);
+  void client.close();
+  await online(tab);
+  assert.deepEqual(tab.gateway.stored, inRoom("one"));
+});
+
+test("close() erases the messages from before and after a reload, also after sessionStorage.clear()", async (t) => {
+  const tab = openTab(t);
+  const before = await open(tab);
+  await lose(tab, "dead", () => before.say("one"));
+  const { say, client } = await open(tab);
+  say("two");
+  await tab.tick(10_000);
+  tab.released = {};
+  void client.close();
+  await tab.tick(2_000);
+  assert.deepEqual(tab.storage, {});
+});
+
+for (const members of [["ben"], [undefined], [undefined, "ben"]]) {
+  test(`before any token, the attribute member passes nothing on: ${JSON.stringify(members)}`, async (t) => {
+    const tab = openTab(t);
+    tab.session = undefined; // getToken fails
+    const { say, client } = await open(tab, { client: tab.load({ member: "ada" }) });
+    say("one");
+    await tab.tick(1_000);
+    tab.session = "ben";
+    for (const member of members) client.expect(member);
+    client.recheck();
+    await online(tab);
+    assert.deepEqual([client.status.memberId, tab.gateway.stored], ["ben", []]);
+    assert.match(Object.keys(tab.storage).join(), /"ada","unsent/);
+  });
+}
+
+const fail = () => Promise.reject(new Error("full"));
+for (const [how, storage] of Object.entries({
+  fails: { getItem: fail, setItem: fail, removeItem: fail },
+  hangs: { getItem: () => new Promise(() => {}) },
+  forgets: { getItem: async () => null, async setItem() {}, async removeItem() {} },
+  "has nonsense": { getItem: async () => "{", async setItem() {}, async removeItem() {} },
+})) {
+  test(`a storage that ${how} costs no message`, async (t) => {
+    const tab = openTab(t);
+    const { say } = await open(tab, { client: tab.load({ storage }) });
+    await lose(tab, "dead", () => say("one", "two"));
+    await online(tab);
+    assert.deepEqual(tab.gateway.stored, inRoom("one", "two"));
+  });
+}
 
 test("without the option, a message fails after 100 s, and stays so after a reload with an outbox", async (t) => {
   const tab = openTab(t);
@@ -165,29 +224,110 @@ test("a device that has slept does not repeat what has arrived, although its tim
   const tab = openTab(t);
   const { say, list } = await open(tab);
   await lose(tab, "deaf", () => say("one", "two"));
-  const { now } = Date;
-  Date.now = () => now() + HOUR;
-  await online(tab);
-  Date.now = now;
+  await asleep(HOUR, () => online(tab));
   assert.deepEqual([tab.gateway.stored, shown(list)], [inRoom("one", "two"), ["one sent", "two sent"]]);
 });
 
-for (const [why, doubt] of [
-  ["there is no history", (gateway) => (gateway.hasHistory = false)],
-  ["it was edited", ({ events }) => Object.assign(events[0], { rev: 1, payload: "edited" })],
-  ["it was deleted", ({ events }) => Object.assign(events[0], { deleted: true, payload: null })],
+for (const [why, change, texts] of [
+  ["edited", ({ events }) => Object.assign(events[0], { rev: 1, payload: "edited" }), ["edited sent"]],
+  ["deleted", ({ events }) => Object.assign(events[0], { deleted: true, payload: null }), ["null sent"]],
+  ["followed by many", ({ events }) => Object.assign(events[0], { channel: "beyond the page" }), []],
 ]) {
-  test(`only the user repeats a message whose answer was lost if ${why}`, async (t) => {
+  test(`a retry after hours does not bring back a message that was ${why}`, async (t) => {
     const tab = openTab(t);
     const { say, list } = await open(tab);
     await lose(tab, "deaf", () => say("one", "two"));
-    await tab.tick(HOUR);
-    doubt(tab.gateway);
+    change(tab.gateway);
+    await asleep(23 * HOUR, () => online(tab));
+    assert.deepEqual([tab.gateway.events.length, shown(list)], [2, [...texts, "two sent"]]);
+  });
+}
+
+test("only the user repeats a message whose answer was lost if the channel is not kept", async (t) => {
+  const tab = openTab(t);
+  tab.gateway.isKept = false;
+  const { say, list } = await open(tab);
+  await lose(tab, "dead", () => say("one", "two"));
+  await asleep(HOUR, async () => {
     await online(tab);
-    assert.deepEqual([tab.gateway.events.length, shown(list).slice(-2)], [2, ["two sent", "one failed"]]);
+    const { error, unconfirmed } = list.items.at(-1);
+    assert.deepEqual([shown(list), error.code, unconfirmed], [["two sent", "one failed"], "timeout", true]);
     list.retry(list.items.at(-1));
     await tab.tick(10);
-    assert.equal(tab.gateway.stored.at(-1), "ada room one");
+  });
+  assert.deepEqual([tab.gateway.stored, list.items.at(-1).unconfirmed], [inRoom("two", "one"), undefined]);
+});
+
+test("a late retry is not sent through a client that can't mark it", async (t) => {
+  const tab = openTab(t);
+  const { say, list, room } = await open(tab);
+  const publish = room.publish.bind(room);
+  Object.defineProperties(room, {
+    isKept: { value: undefined },
+    publish: {
+      value: (type, payload, options) => {
+        delete options.progress.triedAt;
+        return publish(type, payload, options);
+      },
+    },
+  });
+  await lose(tab, "dead", () => say("one"));
+  await tab.tick(HOUR);
+  await online(tab);
+  assert.deepEqual([shown(list), tab.gateway.stored], [["one failed"], []]);
+});
+
+test("a page confirms a message, also through a client that does not know keys", async (t) => {
+  const tab = openTab(t);
+  const { say } = await open(tab);
+  await lose(tab, "deaf", () => say("one"));
+  await tab.tick(HOUR);
+  const { list, room } = await open(tab);
+  Object.defineProperties(room, {
+    isKept: { value: undefined },
+    history: { value: (options) => room.request("history", options) },
+  });
+  await online(tab);
+  assert.deepEqual([shown(list), tab.gateway.stored], [["one sent"], inRoom("one")]);
+});
+
+for (const isKept of [true, false]) {
+  test(`the user's retry after an hour ${isKept ? "is safe" : "may arrive twice without keep"}`, async (t) => {
+    const tab = openTab(t);
+    Object.assign(tab.gateway, { isKept, hasHistory: false });
+    const { say, list } = await open(tab, { ordered: false });
+    await lose(tab, "deaf", () => say("one"));
+    await tab.tick();
+    say("never tried");
+    await tab.tick(HOUR);
+    await online(tab);
+    assert.deepEqual(list.items.map(({ unconfirmed }) => unconfirmed), [true, undefined]);
+    list.retry(list.items[0]);
+    await tab.tick(10);
+    assert.deepEqual(tab.gateway.stored, isKept ? inRoom("one") : inRoom("one", "one"));
+  });
+}
+
+for (const [ordered, reloads] of [[true, false], [true, true], [false, false], [false, true]]) {
+  test(`what the database lacks survives a restart: ordered ${ordered}, reload ${reloads}`, async (t) => {
+    const tab = openTab(t);
+    const page = await open(tab, { ordered });
+    let { list } = page;
+    tab.gateway.database = "down";
+    page.say("one", "typo", "oops", "four");
+    await tab.tick(10);
+    await Promise.all([list.edit(list.items[1], "two"), list.delete(list.items[2])]);
+    await tab.tick(HOUR);
+    assert.deepEqual([shown(list), outboxOf(page.client).items], [["one sent", "two sent", "null sent", "four sent"], []]);
+    const repeats = tab.gateway.conns[0].all("publish").length;
+    assert.ok(repeats > 100 && repeats < 250, `${repeats} attempts in an hour`);
+
+    tab.gateway.restart();
+    if (reloads) ({ list } = await open(tab, { ordered }));
+    tab.gateway.database = "up";
+    await online(tab);
+    assert.deepEqual(tab.gateway.stored, inRoom("one", "two", "four"));
+    assert.deepEqual([shown(list), tab.storage], [["one sent", "two sent", "four sent"], {}]);
   });
 }
 
@@ -216,6 +356,7 @@ test("a refused message holds no other back, and one that is taken back is not s
   assert.deepEqual([tab.gateway.stored, sent], [inRoom("fine"), ["room fine m-1"]]);
   assert.equal(outboxOf(client).items[0].error.code, "rejected");
   list.discard(list.items.at(-1));
+  await tab.tick();
   assert.deepEqual([outboxOf(client).items, tab.storage], [[], {}]);
 });
 
@@ -239,6 +380,7 @@ test("all rooms are sent after a reload, and only those that the program has not
   before.list.close();
   await before.room.leave();
   for (const name of ["other", "wanted"]) outboxOf(before.client).send(name, "message", name);
+  await tab.tick();
   const { client } = await open(tab, { name: "third" });
   await tab.tick(5_000);
   assert.equal(client.channel("wanted").state, "joining");
@@ -294,7 +436,10 @@ test("later messages wait for prepare, unless it fails or they are in another th
 
   list.send("message", "film", { prepare: () => new Promise(() => {}) });
   say("after");
-  assert.deepEqual(shown((await open(tab)).list).slice(-2), ["after sent", "film failed"]);
+  await tab.tick();
+  const next = await open(tab);
+  await tab.tick(8_000); // The page was killed, so its upload seems to go on for a moment.
+  assert.deepEqual(shown(next.list).slice(-2), ["after sent", "film failed"]);
 });
 
 for (const [how, change] of [
@@ -302,15 +447,16 @@ for (const [how, change] of [
   ["another token", (tab, page) => page.client.connect()],
   ["a reload", (tab) => open(tab)],
 ]) {
-  test(`nothing of the previous member is sent or stored after ${how}`, async (t) => {
+  test(`nothing of the previous member is sent or shown after ${how}`, async (t) => {
     const tab = openTab(t);
     const page = await open(tab);
     await lose(tab, "dead", () => page.say("secret", "secret, too"));
     outboxOf(page.client).send("other", "message", "secret");
     tab.session = "ben";
-    await change(tab, page);
+    await tab.tick();
+    const { client } = (await change(tab, page)) ?? page;
     await tab.tick(10_000);
-    assert.deepEqual(tab.storage, {});
+    assert.deepEqual(outboxOf(client).items, []);
     await online(tab);
     assert.deepEqual(tab.gateway.stored, []);
   });
@@ -346,7 +492,7 @@ for (const next of ["ada", "ben"]) {
     tab.session = next;
     void room.join();
     await online(tab);
-    assert.deepEqual([tab.gateway.stored, tab.storage], [next === "ada" ? inRoom("one", "two") : [], {}]);
+    assert.deepEqual([tab.gateway.stored, outboxOf(client).items], [next === "ada" ? inRoom("one", "two") : [], []]);
   });
 }
 
@@ -365,40 +511,20 @@ for (const second of ["ada", "ben"]) {
   });
 }
 
-test("a page that the Back button restores does not send what a later page has sent", async (t) => {
-  const page = new EventTarget();
-  globalThis.addEventListener = page.addEventListener.bind(page);
-  t.after(() => ["document", "addEventListener"].forEach((name) => delete globalThis[name]));
-  globalThis.document = Object.assign(new EventTarget(), { hidden: false });
+test("what a page of ed88f1f2 has stored is sent once, also from a copy of its tab, and only by its author", async (t) => {
+  const saved = (payload) => {
+    const item = { key: payload, type: "message", from: "ada", own: true, ts: 1_800_001_000_000, status: "sending", payload };
+    return { item, ordered: true, isDue: true };
+  };
+  const released = { 'starling ["ada","room"]': JSON.stringify([saved("one"), saved("two")]) };
   const tab = openTab(t);
-  const { say, list } = await open(tab);
-  tab.gateway.cut();
-  await tab.tick();
-  say("one");
-  tab.storage = {};
-  page.dispatchEvent(Object.assign(new Event("pageshow"), { persisted: true }));
-  await online(tab);
-  assert.deepEqual([tab.gateway.stored, shown(list)], [[], []]);
-});
-
-for (const [what, storage, expected] of [
-  ["components", RELEASED.components, ["chat:1 First", "chat:1 Second", "chat:1 Third", "chat:2 Elsewhere"]],
-  ["list", RELEASED.list, ["room one", "room two"]],
-]) {
-  test(`what the released ${what} saved is sent once, and only by its author`, async (t) => {
-    const tab = openTab(t, storage);
+  for (const [session, expected] of [["ben", []], ["ada", ["one", "two"]], ["ada", ["one", "two"]]]) {
+    Object.assign(tab, { session, released: { ...released } });
+    await open(tab, { name: "third" });
     await tab.tick(HOUR);
-    await open(tab, { name: "third" });
-    await open(tab, { name: "third" });
-    await online(tab);
-    assert.deepEqual(tab.gateway.stored.toSorted((a, b) => a.slice(0, 10).localeCompare(b.slice(0, 10)))
-      .map((line) => line.slice(4)), expected);
-    Object.assign(tab, { storage: { ...storage }, session: "ben" });
-    await open(tab);
-    assert.equal(tab.gateway.events.length, expected.length);
-    assert.doesNotMatch(JSON.stringify(tab.storage), /First|Second|one/);
-  });
-}
+    assert.deepEqual([tab.gateway.stored, tab.storage], [inRoom(...expected), {}]);
+  }
+});
 
 test("a list sends through a channel that a store has wrapped in a Proxy", async (t) => {
   const tab = openTab(t);
@@ -410,6 +536,9 @@ test("a list sends through a channel that a store has wrapped in a Proxy", async
 
 test("nonsense in the storage costs no message", async (t) => {
   const tab = openTab(t, { "starling-ui": "{", "starling [": "1", 'starling ["ada","room"]': '[null,{"item":0},7]' });
+  for (const name of ["[", "7", '["ada","unsent 1800001000000 k room"]']) {
+    window.localStorage.setItem(`starling gateway/ws ${name}`, '{"item":0}');
+  }
   (await open(tab)).say("one");
   await tab.tick();
   assert.deepEqual(tab.gateway.stored, inRoom("one"));

@@ -18,7 +18,6 @@ test("the backoff doubles up to 30 s, on top of the minimum", () => {
   longest._reset();
   assert.equal(longest._next(500), 1_500);
   assert.equal(new Backoff(() => 0)._next(700), 700);
-  assert.equal(new Backoff(() => 1, { mostMs: 10 })._next(), 10, "the old name of maxMs");
 });
 
 test("the latest message ids are remembered", () => {
@@ -75,7 +74,7 @@ test("renewal is due a minute before expiry, or after 80% of a short lifetime", 
 
 test("an invalid token is an error with a cause", async () => {
   const fail = () => { throw new Error("logged out"); };
-  for (const getToken of [() => "", () => null, fail, async () => fail()]) {
+  for (const getToken of [() => "", fail, async () => fail()]) {
     await assert.rejects(
       new Tokens({ getToken })._current(), { name: "TokenError", code: "token", message: /getToken failed: / },
     );

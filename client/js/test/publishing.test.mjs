@@ -70,6 +70,7 @@ test("the queue is limited", async () => {
 });
 
 test("a refused publish fails, and a rate-limited one is retried", async () => {
+  it.fake.checksFrames = false;
   it.fake.answers.delete("publish");
   const { channel, conn } = await it.joined();
   const [bad, fast] = [channel.publish("join", 1), channel.publish("n", 2)];

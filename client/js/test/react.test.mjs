@@ -1,7 +1,7 @@
 // The React hooks in StrictMode, with a scripted gateway.
 
 import assert from "node:assert/strict";
-import { after, afterEach, test } from "node:test";
+import { after, afterEach, beforeEach, test } from "node:test";
 import { Window } from "happy-dom";
 
 const window = new Window();
@@ -19,11 +19,13 @@ const {
 } = await import("@starling/client/react");
 const { simulate } = await import("./lib/simulation.mjs");
 const { suite } = await import("./lib/suite.mjs");
+const { forgetUnsent } = await import("./lib/tab.mjs");
 const { until } = await import("./lib/until.mjs");
 
 const it = suite();
 const roots = [];
 after(() => window.close());
+beforeEach(forgetUnsent);
 afterEach(() => acting(() => roots.splice(0).forEach((root) => root.unmount())));
 
 /**

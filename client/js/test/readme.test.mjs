@@ -23,7 +23,7 @@ test("it greets the channel and prints the answer", async (t) => {
   const file = join(dir, "hello.mjs");
   writeFileSync(file, program.replace(URL_IN_README, it.fake.url).replace(FILE_IN_README, built));
 
-  const node = spawn(process.execPath, ["--experimental-websocket", file]);
+  const node = spawn(process.execPath, [file]);
   t.after(() => node.kill());
   let output = "";
   for (const stream of [node.stdout, node.stderr]) stream.on("data", (data) => { output += data; });

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Starling } from "@starling/client";
-import { WebSocket } from "ws";
 import { Gateways, KEY, sign, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -36,7 +35,7 @@ test("the token is renewed on the same connection", async () => {
 
 test("a member joins a new room without reconnecting, and leaves it when it loses the permission", async () => {
   const channels = ["old"];
-  const client = new Starling(gateways.url, { WebSocket, getToken: () => sign("ben", 3_600, { channels }) });
+  const client = new Starling(gateways.url, { getToken: () => sign("ben", 3_600, { channels }) });
   client.on("error", () => {});
   await client.channel("old").join();
   const { connId } = client.status;
@@ -79,7 +78,7 @@ test("after a renewal by the backend, a member has its new permissions at once",
 });
 
 test("a member that the backend removes from a channel does not join it again", async () => {
-  const client = new Starling(gateways.url, { WebSocket, getToken: () => sign("dora", 3_600) });
+  const client = new Starling(gateways.url, { getToken: () => sign("dora", 3_600) });
   client.on("error", () => {});
   const [left, kept] = [client.channel("left"), client.channel("kept")];
   await Promise.all([left.join(), kept.join()]);

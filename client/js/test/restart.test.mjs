@@ -1,4 +1,4 @@
-// Without `keep`, a list keeps what is older than the whole history. With a real gateway that is restarted.
+// What a list shows after a real gateway is restarted. Without `keep`, that includes what the history has forgotten.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -140,5 +140,34 @@ describe("with a database", { skip }, () => {
     await other.client.inbox();
     await other.settle();
     assert.equal(shown(other.list), "lost");
+  });
+});
+
+describe("while the database is down", { skip }, () => {
+  const it = rooms([{ channels: ["*"], keep: "24h" }]);
+
+  test("messages that are shown as sent survive the only gateway, once and in order", async () => {
+    const { list } = await it.open("outage", { ordered: true });
+    const isSent = (count) => () => list.items.filter(({ status }) => status === "sent").length === count;
+    list.send("message", "before");
+    await until(isSent(1), "the first message");
+    await it.postgres.crash();
+    for (const text of ["one", "two"]) list.send("message", text);
+    await until(isSent(3), "the replies");
+    await it.restart("SIGKILL", it.postgres.start);
+    const other = await it.open("outage");
+    for (const one of [other.list, list]) await becomes(() => shown(one), "before one two");
+  });
+
+  test("a message whose deletion waits for the database does not come back", async () => {
+    const { list } = await it.open("regret", { ordered: true });
+    await it.postgres.crash();
+    for (const text of ["oops", "fine"]) list.send("message", text);
+    await until(() => list.items.filter(({ status }) => status === "sent").length === 2, "the replies");
+    const deleted = list.delete(list.items[0]).catch(({ code }) => assert.equal(code, "not_found"));
+    await it.restart("SIGKILL", it.postgres.start);
+    await deleted;
+    const other = await it.open("regret");
+    for (const one of [other.list, list]) await becomes(() => shown(one), "fine");
   });
 });

@@ -28,7 +28,7 @@ for (const [type, code, pausesAll] of [
   test(`${code} for ${type} delays ${pausesAll ? "all requests" : "only that request"}`, async (t) => {
     const { fake, client, room, conn, tick, takes } = await simulateJoined(t);
     fake.answers.delete(type);
-    const request = type === "unread" ? client.unread(["room"]) : room[type]("m-1", 1);
+    const request = type === "unread" ? client.unread(["room"]) : room[type](type === "history" ? {} : "m-1", 1);
     conn.error(conn.last(type), { code, retryAfterMs: 300 });
     await tick();
     const read = outcome(room.markRead("m-1"));
@@ -114,6 +114,7 @@ test("a refused signal is dropped, unless it has a name", async (t) => {
   for (const request of conn.all("publish")) conn.error(request, { code: "rate_limited" });
   await tick();
   // Only signals replace each other.
+  fake.checksFrames = false;
   void outcome(room.publish("n", 2, { latest: "cursor" }));
   fake.answers.add("publish");
   await tick(1_000);

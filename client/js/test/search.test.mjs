@@ -193,7 +193,7 @@ describe("with a scripted gateway", () => {
     assert.deepEqual([client.status.phase, conns.length, late.entries], ["closed", 1, []]);
   });
 
-  test("an older gateway gets no request, and the next connection tries again", async (t) => {
+  test("a gateway without search gets no request, and the next connection tries again", async (t) => {
     const { fake, list, answer, conns, tick } = searching(t, []);
     await tick();
     assert.deepEqual([list.error.code, list.loading, conns[0].all("search")], ["unsupported", false, []]);

@@ -8,7 +8,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { Backend } from "@starling/client/backend";
-import { ai, device, skip as needsNode } from "./lib/ai.mjs";
+import { ai, device } from "./lib/ai.mjs";
 import { freePorts, Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { skip, startPostgres } from "./lib/postgres.mjs";
 import { until } from "./lib/until.mjs";
@@ -98,7 +98,7 @@ describe("two gateways that are cut apart", { skip: skip || Boolean(process.env.
   });
 });
 
-describe("a turn that two gateways have opened", { skip: skip || needsNode || Boolean(process.env.SHORT) }, () => {
+describe("a turn that two gateways have opened", { skip: skip || Boolean(process.env.SHORT) }, () => {
   let pair, writer, pages, whileCut;
   const mids = {};
   const errors = [];

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
 import { outcome, simulate, simulateJoined } from "./lib/simulation.mjs";
+import { storageIn } from "./lib/tab.mjs";
 
 const message = (n, more) => ({ type: "message", channel: "room", from: "ben", mid: `m-${n}`, payload: n, ts: n, ...more });
 const like = (n, about, more) => message(n, { type: "like", about: `m-${about}`, ...more });
@@ -146,7 +147,8 @@ test("the same reaction to two messages is shown at once at each, and a refused 
   await answer([message(1), message(2)]);
   for (const about of ["m-1", "m-2"]) list.send("like", "+", { about });
   assert.deepEqual(conn.all("publish").map(({ payload }) => payload.about), ["m-1", "m-2"]);
-  assert.equal(await events(like(3, 2, { from: "ada", payload: "+" })), "1(+; like 1) 2(+; like 1)");
+  const { key } = conn.last("publish").payload;
+  assert.equal(await events(like(3, 2, { from: "ada", payload: "+", key })), "1(+; like 1) 2(+; like 1)");
   conn.error(conn.all("publish")[0], { code: "rejected", message: "No likes" });
   assert.equal(await events(), "1(+; ) 2(+; like 1)");
   const { status, error } = list.items[0].related[0];
@@ -224,7 +226,7 @@ test("the option about sets the field where gateways accept it", async (t) => {
   list.send("like", { mid: "m-1" });
   conn.error(conn.last("publish"), { code: "unavailable", message: "the check has failed", retryAfterMs: 1_000 });
   await tick(1_000);
-  conn.error(conn.last("publish"), { code: "unavailable", message: "about: a gateway is too old", retryAfterMs: 5_000 });
+  conn.error(conn.last("publish"), { code: "unavailable", reason: "rules_differ", retryAfterMs: 5_000 });
   await tick();
   assert.equal(sent(), "none,m-1,m-1,none");
 });
@@ -244,28 +246,25 @@ test("publishes and updates that a check could not answer are repeated in order"
 });
 
 test("unsent messages survive a reload: new ones are sent again, and others stay as failed", async (t) => {
-  const stored = new Map();
-  globalThis.sessionStorage = {
-    getItem: (name) => stored.get(name) ?? null, setItem: stored.set.bind(stored), removeItem: stored.delete.bind(stored),
-  };
-  t.after(() => delete globalThis.sessionStorage);
+  const stored = {};
+  const keys = () => Object.keys(stored).filter((key) => key.startsWith("starling "));
+  globalThis.window = { localStorage: storageIn(() => stored) };
+  t.after(() => delete globalThis.window);
   const { fake, list, conn, tick, answer } = await opened(t);
   fake.answers.delete("publish");
   await answer([]);
   for (const text of ["rejected", "old", "new"]) list.send("message", text);
   conn.error(conn.all("publish")[0], { code: "rejected", message: "Be nice" });
   await tick();
-  const [[name, json]] = stored;
-  const saved = JSON.parse(json);
-  saved[1].item.ts -= 120_000;
-  stored.set(name, JSON.stringify(saved));
+  const old = keys()[1];
+  stored[old] = stored[old].replace(/"ts":(\d+)/, (_, ts) => `"ts":${ts - 120_000}`);
 
   const reload = async (member) => {
     t.mock.restoreAll();
     const next = simulate(t, { member });
     const reloaded = new MessageList(next.room);
     await next.room.join();
-    await next.tick();
+    await next.tick(8_000); // The previous page was killed.
     return [reloaded, next.conns[0], next.client];
   };
   assert.equal(shown((await reload("ben"))[0]), "");
@@ -277,14 +276,16 @@ test("unsent messages survive a reload: new ones are sent again, and others stay
   );
   assert.equal(reloaded.items[1].error.message, "Be nice");
   for (const item of reloaded.items) reloaded.discard(item);
-  assert.equal(stored.size, 0);
+  await new Promise(setImmediate);
+  assert.deepEqual(keys(), []);
 
   again.socket.terminate();
   await new Promise(setImmediate);
   const other = client.channel("opened offline");
   void other.join();
   new MessageList(other).send("message", "saved");
-  assert.match([...stored].join(), /"ada","opened offline".*"saved"/);
+  await new Promise(setImmediate);
+  assert.match(Object.entries(stored).join(), /"ada","unsent .* opened offline".*"saved"/);
 });
 
 test("a thread loads on, in growing pages, while reactions hide its replies", async (t) => {

@@ -38,7 +38,7 @@ for (const [claims, id] of [
   [Buffer.from('{"sub":"7","info":{"name":"Jürgen"}}', "latin1"), "7"],
 ]) {
   test(`before a gateway has answered, the token ${claims} names the member ${id}`, async (t) => {
-    const { fake, client, tick } = simulate(t, { getToken: () => `e30.${claims.toString("base64url")}.x` });
+    const { fake, client, tick } = simulate(t, { member: undefined, getToken: () => `e30.${claims.toString("base64url")}.x` });
     fake.refusal = { code: 1013, error: { code: "unavailable", message: "starting" } };
     client.connect();
     await tick();
@@ -208,6 +208,11 @@ test("invalid tokens are errors that do not contain the token", async () => {
     return true;
   });
   assert.equal(client.status.phase, "failed");
+});
+
+test("a token that is too large fails with its cause", async () => {
+  const client = it.client({ token: `a.${"b".repeat(20_000)}.c` });
+  await assert.rejects(client.channel("room").join(), { name: "TokenError", message: /token over 8 KiB/ });
 });
 
 test("an error page is not a token, and getToken is called again", async () => {

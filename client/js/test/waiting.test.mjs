@@ -9,7 +9,7 @@ import { outcome, simulateJoined } from "./lib/simulation.mjs";
 const published = (conn) => conn.all("publish").map(({ payload }) => payload.payload);
 
 for (const refusal of [
-  { code: "unavailable" }, { code: "rate_limited", message: "more often than spec.rateLimits.perChannel allows" },
+  { code: "unavailable" }, { code: "rate_limited", scope: "channel" },
 ]) {
   test(`${refusal.code} in one channel holds up only its messages, which stay in order`, async (t) => {
     const { fake, client, room, conn, tick } = await simulateJoined(t, { maxQueued: 3 });
@@ -31,6 +31,19 @@ for (const refusal of [
     assert.deepEqual(waiting.map(({ is }) => is), Array(3).fill("resolved"));
   });
 }
+
+test("a message names the one before it, and follows at once if that is refused", async (t) => {
+  const { fake, room, conn, tick } = await simulateJoined(t);
+  fake.answers.delete("publish");
+  const all = [1, 2, 3].map((n) => outcome(room.publish("n", n, { key: `k${n}` })));
+  const [first, ...later] = conn.all("publish");
+  conn.error(first, { code: "rejected" });
+  for (const frame of later) conn.error(frame, { code: "unavailable", reason: "order", scope: "request" });
+  await tick();
+  const sent = conn.all("publish").map(({ payload: { key, follows } }) => [key, follows]);
+  assert.deepEqual(sent, [["k1", undefined], ["k2", "k1"], ["k3", "k2"], ["k2", undefined], ["k3", "k2"]]);
+  assert.deepEqual(all.map(({ is }) => is), ["rejected", undefined, undefined]);
+});
 
 test("messages that wait for a join take no room from other channels", async (t) => {
   const { fake, client, room } = await simulateJoined(t, { maxQueued: 1 });
@@ -120,7 +133,8 @@ async function takenBackInDoubt(t, waitMs) {
   const it = await listed(t);
   const { fake, list, conn, conns, tick } = it;
   list.send("message", "oops");
-  const sent = { type: "message", from: "ada", payload: "oops", ts: Date.now(), mid: `m-${conn.last("publish").payload.key}` };
+  const { key } = conn.last("publish").payload;
+  const sent = { type: "message", from: "ada", payload: "oops", ts: Date.now(), mid: `m-${key}`, key };
   fake.answers.delete("welcome");
   if (waitMs) conn.socket.terminate();
   await tick(waitMs);
@@ -140,19 +154,19 @@ async function takenBackInDoubt(t, waitMs) {
 
 test("a message that is taken back on a dead line is not sent again, and deleted if it arrives late", async (t) => {
   const { next, sent, answer } = await takenBackInDoubt(t, 0);
-  assert.deepEqual(await answer([{ ...sent, mid: "earlier", ts: sent.ts - 1 }]), ["resolved", [], []]);
-  next.event(sent.mid, "oops", { from: "ada" });
-  assert.deepEqual(await answer([]), ["resolved", ["oops"], [sent.mid]]);
+  assert.deepEqual(await answer([{ ...sent, mid: "same text", key: "other" }]), ["resolved", [], []]);
+  next.send("message", "oops", { ...sent, channel: "room" });
+  assert.deepEqual(await answer([]), ["resolved", [], [sent.mid]]);
 });
 
-test("a message that is taken back is deleted if it has arrived, although the reply was lost", async (t) => {
-  const { sent, answer } = await takenBackInDoubt(t, 0);
-  assert.deepEqual(await answer([sent]), ["resolved", ["oops"], [sent.mid]]);
-});
-
-test("taking back fails if a message has arrived so long ago that gateways have forgotten its key", async (t) => {
+test("a message that is taken back is deleted if it has arrived, although the reply was lost long ago", async (t) => {
   const { sent, answer } = await takenBackInDoubt(t, 101_000);
-  assert.deepEqual(await answer([sent]), ["too_late", [], []]);
+  assert.deepEqual(await answer([sent]), ["resolved", [], [sent.mid]]);
+});
+
+test("taking back fails if the history has no keys", async (t) => {
+  const { sent, answer } = await takenBackInDoubt(t, 0);
+  assert.deepEqual(await answer([{ ...sent, key: undefined }]), ["too_late", [], []]);
 });
 
 test("taking back fails if no gateway can tell whether the message has arrived", async (t) => {

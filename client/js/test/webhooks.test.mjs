@@ -7,7 +7,6 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Starling } from "@starling/client";
-import { WebSocket } from "ws";
 import { Gateways, freePorts } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -33,7 +32,7 @@ test("the receiver accepts signed events only", async () => {
     return ["--anonymous", "--secrets", dir, "--set", `webhooks=[${webhook}]`];
   });
   after(() => gateways.stop());
-  const client = new Starling(gateways.url, { member: "ann", WebSocket });
+  const client = new Starling(gateways.url, { member: "ann" });
   after(() => client.close());
   await client.channel("order:42").join();
   await until(() => output === "member_added order:42 ann\n", "the event");

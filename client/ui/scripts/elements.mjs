@@ -42,22 +42,35 @@ const lighter = {
   },
 };
 
+/** Leaves the sound out of the later files. The first one plays it, because a closed popup loads no other. */
+const silent = {
+  name: "silent",
+  setup({ onLoad }) {
+    onLoad({ filter: /\bSound\.ts$/ }, () => ({ contents: "export const Sound = () => null;" }));
+  },
+};
+
 /** Writes the elements to a folder: as gateways serve them, or else for an app's bundler. */
 export async function buildElements(outdir, { isServed }) {
   const importer = isServed ? "importFile" : "import";
+  const refresh = { entryPoints: [resolve("src/elements/refresh.ts")], minify: true, format: "esm", write: false };
+  const footer = { js: isServed ? (await build(refresh)).outputFiles[0].text.trim() : "" };
   const common = {
     absWorkingDir: process.cwd(), bundle: true, minify: true, format: "esm", target: "es2022", charset: "utf8",
-    alias: { react: "preact/compat", "react-dom": "preact/compat" }, banner: { js: BANNER },
+    alias: { react: "preact/compat", "react-dom": "preact/compat" }, banner: { js: BANNER }, footer,
     inject: isServed ? ["src/elements/importFile.ts"] : [],
   };
   const first = isServed ? { "starling-ui": "src/elements/served.ts" } : { index: "src/elements/index.ts" };
   await build({ ...common, entryPoints: first, outdir, plugins: [plugin("./starling-ui", importer), lighter] });
 
-  const later = { ...common, plugins: [plugin(".", importer)] };
+  const later = { ...common, plugins: [silent, plugin(".", importer)] };
   const languages = readdirSync("src/languages").filter((name) => /^..\.ts$/.test(name));
   await build({
     ...later, outdir: `${outdir}/starling-ui`, entryNames: "[name]",
-    entryPoints: ["src/elements/chat.tsx", "src/files/photo.ts", ...languages.map((name) => `src/languages/${name}`)],
+    entryPoints: [
+      "src/elements/chat.tsx", "src/files/photo.ts", ...languages.map((name) => `src/languages/${name}`),
+      ...isServed ? ["../js/src/indexeddb.ts"] : [],
+    ],
   });
   const stdin = { contents: 'export { gemoji } from "gemoji";', resolveDir: "." };
   await build({ ...later, stdin, outfile: `${outdir}/starling-ui/emojis.js` });

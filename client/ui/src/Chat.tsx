@@ -6,6 +6,7 @@ import type { ChatOptions, Place, StyleProps } from "./options.js";
 import { Foreign } from "./parts/Boundary.js";
 import { Icon } from "./parts/Icon.js";
 import { State } from "./parts/Placeholder.js";
+import { usePlaceBeforeReload, useUntouched } from "./rooms/opening.js";
 import { Room } from "./rooms/Room.js";
 import { RoomList, type RoomListProps, useFilter } from "./rooms/RoomList.js";
 import { UnreadBadge } from "./rooms/UnreadBadge.js";
@@ -30,26 +31,23 @@ interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
   content?: ReactNode;
   /** Puts the cursor into the composer at first. Otherwise that happens when the user opens a room. */
   autoFocus?: boolean;
-  /** Whether there is a search field, if the gateway offers search. Default: true. */
-  search?: boolean;
 }
 
 export type ChatProps = OwnProps & ChatOptions & StyleProps;
 
 /** The member's rooms, the open one and its thread: side by side, or one at a time if it is narrow. */
 export const Chat = forwardRef<HTMLDivElement, ChatProps>(function Chat(props, ref) {
-  const { place, onNavigate, onShown, filter, header, footer, content, autoFocus, search, children, ...options } =
-    props;
+  const { place, onNavigate, onShown, filter, header, footer, content, autoFocus, children, ...options } = props;
   return (
     <Root name="chat" options={options} forwarded={ref}>
-      <Panes {...{ place, onNavigate, onShown, filter, header, footer, content, autoFocus, search, children }} />
+      <Panes {...{ place, onNavigate, onShown, filter, header, footer, content, autoFocus, children }} />
     </Root>
   );
 });
 
 function Panes(props: OwnProps) {
-  const { place: given, onNavigate, filter, header, footer, content, autoFocus, search = true, children } = props;
-  const { labels, report } = useOptions();
+  const { place: given, onNavigate, filter, header, footer, content, autoFocus, children } = props;
+  const { labels, report, search = true } = useOptions();
   const { inbox, rooms } = useRooms();
   const [side, main] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [chosen, setChosen] = useState<Place | null>();
@@ -66,24 +64,39 @@ function Panes(props: OwnProps) {
     setWantsMentions(undefined);
   });
 
+  const shown = room?.channel ?? null;
+  const [isUntouched, setUntouched] = useUntouched(main, shown);
+  function openItself(to: Place) {
+    setUntouched(to.channel, true);
+    setChosen(to);
+  }
+
   function navigate(to: Place | null) {
     setChosen(to);
     setAutomatic(false);
+    setUntouched(to?.channel, false);
     attempt(report, "onNavigate", () => onNavigate?.(to));
   }
 
-  const shown = room?.channel ?? null;
   useLayout(() => {
     attempt(report, "onShown", () => props.onShown?.(shown));
   }, [shown]);
 
-  // Once there is space beside the list, the latest room opens. That marks it as read, so it is not muted, and
-  // has no mentions, which may be far above its end.
   const listed = rooms.filter(useFilter(filter));
-  const latest = place === undefined && listed.find(({ muted, mentions }) => !muted && !mentions)?.channel;
+  const before = usePlaceBeforeReload(place);
+  // Its member may have left that room. If it is on a later page, only the app's filter could tell.
+  const returns = before && (listed.some(({ channel }) => channel === before.channel) || (inbox.more && !filter));
+  useLayout(() => {
+    if (returns) openItself(before);
+  }, [returns]);
+
+  // Once there is space beside the list, the latest room opens. A click there marks it as read, so it is neither
+  // muted nor marked as unread, and has no mentions, which may be far above its end.
+  const latest = place === undefined && !returns
+    && listed.find(({ muted, markedUnread, mentions }) => !muted && !markedUnread && !mentions)?.channel;
   useLayout(() => {
     if (!latest || !main.current) return undefined;
-    const open = () => (main.current?.offsetWidth ? setChosen({ channel: latest }) : undefined);
+    const open = () => (main.current?.offsetWidth ? openItself({ channel: latest }) : undefined);
     const observer = new ResizeObserver(open);
     observer.observe(main.current);
     open();
@@ -130,6 +143,7 @@ function Panes(props: OwnProps) {
           <Room
             channel={room.channel} message={room.message} thread={room.thread} reply={room.reply}
             autoFocus={autoFocus || !isAutomatic} onNavigate={navigate} onBack={() => navigate(null)}
+            markRead={isUntouched ? false : undefined}
           />
         )}
         {!isOpen && listed.length > 0 && <State of="room" state="empty" title={labels.chooseRoom} />}

@@ -9,6 +9,7 @@ import { useEscapeClaim } from "./parts/escape.js";
 import { useFocusKeeper } from "./parts/focus.js";
 import { Placeholder } from "./parts/Placeholder.js";
 import { usePageScheme } from "./parts/scheme.js";
+import { useDoubt } from "./state/connection.js";
 import { useLabels, useOptions } from "./state/context.js";
 import { useOwner } from "./state/current.js";
 import { ChatProvider } from "./state/provider.js";
@@ -31,13 +32,14 @@ export function Root({ name, options: { className, style, ...options }, forwarde
   const outer = useOptions();
   const theme = options.theme ?? outer.theme;
   const isOutermost = !useContext(InsideContext);
+  const veil = useDoubt() ? ({ visibility: "hidden" } as const) : undefined;
   useKeyboardInset(ref, isOutermost);
   useFocusKeeper(ref, isOutermost);
   useEscapeClaim(ref);
   usePageScheme(ref, theme);
   return (
     <div
-      ref={ref} className={`starling starling-${name} ${className ?? ""}`} style={fieldsOf(style)}
+      ref={ref} className={`starling starling-${name} ${className ?? ""}`} style={{ ...fieldsOf(style), ...veil }}
       data-starling-theme={theme}
     >
       <InsideContext.Provider value>

@@ -9,6 +9,8 @@ export interface Content {
   mentions?: Mention[];
   /** The ids of those whom it concerns. A reply has those who have written in its thread. */
   notify?: string[];
+  /** The mid of the message that it quotes. */
+  quote?: string;
 }
 
 /** An uploaded file. */
@@ -45,6 +47,7 @@ const MAX_PIXELS = 1_000_000;
 const MAX_EMOJI = 32;
 /** It is safe in the path or the query of an address, without escaping. */
 const FILE_ID = /^[\w-][\w.-]{0,199}$/;
+const MID = /^[!-~]{1,128}$/;
 
 /** Notices that are `about` this made-up message are shown in their room, but never unread. */
 export const NOTICES = "notices";
@@ -52,12 +55,18 @@ export const NOTICES = "notices";
 /** It is slow to compile, so that happens once, at the first use. */
 let emoji: RegExp | undefined;
 
+/** Returns an emoji's usual spelling. Keyboards write many with U+FE0F, or without. */
+export function usualEmoji(text: string): string {
+  if (text.length > MAX_EMOJI) return text;
+  return text.replace(/[\ufe0e\ufe0f]/g, "").replace(/(?!\p{Emoji_Presentation})\p{Emoji}(?!\p{EMod})/gu, "$&\ufe0f");
+}
+
 export function isEmoji(text: string): boolean {
   if (text.length > MAX_EMOJI) return false;
   emoji ??= "unicodeSets" in RegExp.prototype
     ? new RegExp("^\\p{RGI_Emoji}$", "v")
     : /^[\p{Extended_Pictographic}\p{RI}]\P{L}{0,10}$/u; // Safari 16
-  return emoji.test(text);
+  return emoji.test(usualEmoji(text));
 }
 
 /** Returns the fields of any JSON. Only an object has some. */
@@ -86,6 +95,12 @@ export function filesOf({ payload }: WithPayload): Attachment[] {
 export function mentionsOf({ payload }: WithPayload): Mention[] {
   const { mentions } = fieldsOf(payload);
   return Array.isArray(mentions) ? mentions.slice(0, MAX_MENTIONS).filter(isMention) : [];
+}
+
+/** Returns the mid that a message quotes, if it is well-formed. That message may not exist. */
+export function quoteOf({ payload }: WithPayload): string | undefined {
+  const { quote } = fieldsOf(payload);
+  return typeof quote === "string" && MID.test(quote) ? quote : undefined;
 }
 
 /** Returns a message's Markdown, or else the names of its files. For an e-mail, pass that to `plainOf`. */
@@ -121,12 +136,13 @@ export function checkMessage(check: Check, options?: CheckOptions): Verdict {
 
 function objection(check: Check, fields: readonly string[]): string | undefined {
   const { type, about, store, payload } = check;
-  const { text, files = [], mentions = [], notify = [] } = fieldsOf(payload);
+  const { text, files = [], mentions = [], notify = [], quote } = fieldsOf(payload);
   if (type !== "message" && type !== "reaction") return 'The type must be "message" or "reaction"';
   if (store === false) return "A message must be stored";
   if (about === NOTICES) return "Only the backend can publish notices";
-  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions", "notify", ...fields)) {
-    return `The payload must be { text }, and can have ${[...fields, "files", "mentions"].join(", ")} and notify`;
+  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions", "notify", "quote", ...fields)) {
+    const names = [...fields, "quote", "files", "mentions"].join(", ");
+    return `The payload must be { text }, and can have ${names} and notify`;
   }
   if (type === "reaction") {
     const isValid = about && isEmoji(text) && hasOnly(payload, "text");
@@ -145,6 +161,9 @@ function objection(check: Check, fields: readonly string[]): string | undefined 
   }
   if (!fields.includes("notify") && !isList(notify, MAX_MENTIONS, isShort)) {
     return `A message can notify up to ${MAX_MENTIONS} members, by their ids`;
+  }
+  if (!fields.includes("quote") && quote !== undefined && !quoteOf(check)) {
+    return "A quote must be the mid of a message";
   }
   return text.trim() || filesOf(check).length > 0 ? undefined : "A message must have a text or a file";
 }

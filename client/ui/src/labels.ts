@@ -11,6 +11,7 @@ export const english = {
   chooseRoom: "Choose a chat",
   noPreview: "No messages yet",
   otherMessage: "New message",
+  draft: "Draft",
   back: "Back to the rooms",
   settings: "Settings",
   mute: "Mute",
@@ -18,6 +19,9 @@ export const english = {
   muted: "Muted",
   hide: "Hide until the next message",
   unhide: "Show in the list",
+  markUnread: "Mark as unread",
+  soundOff: "Turn all sounds off",
+  soundOn: "Turn sounds on",
   hiddenRooms: "Hidden chats",
   noHiddenRooms: "No chat is hidden.",
   members: "Members",
@@ -91,6 +95,10 @@ export const english = {
   thread: "Thread",
   closeThread: "Close the thread",
   replyInThread: "Reply in a thread",
+  quote: "Quote",
+  quoted: "Quoted message",
+  removeQuote: "Remove the quote",
+  backToReply: "Back to the reply",
   replies: (count: number) => `${count} ${count > 1 ? "replies" : "reply"}`,
   threadStartMissing: "The first message of this thread is not available.",
   noReplies: "No replies yet.",
@@ -109,7 +117,6 @@ export const english = {
   discard: "Discard",
   keep: "Keep it as it is",
 
-  sending: "Not sent yet",
   notChanged: "Not changed",
   notDeleted: "Not deleted",
   because: (outcome: string, reason: string) => `${outcome}: ${reason.replace(/\.$/, "")}.`,
@@ -167,21 +174,5 @@ export const english = {
 /** What the components use, and what our own languages have. */
 export type AllLabels = typeof english;
 
-/** A translation. English stands in for the optional words. */
-export type Labels = Pick<AllLabels, RequiredLabel> & Partial<Omit<AllLabels, RequiredLabel>>;
-
-/** The words of the first release. Add none: the translations of apps would no longer compile. */
-type RequiredLabel =
-  | "rooms" | "untitled" | "noRooms" | "noRoomsHint" | "roomsFailed" | "chooseRoom" | "noPreview" | "otherMessage"
-  | "unread" | "back" | "settings" | "mute" | "unmute" | "muted" | "hide" | "unhide" | "here" | "you" | "someone"
-  | "backend" | "backendTag" | "others" | "typing" | "seenBy" | "messages" | "loading" | "loadsLater" | "noMessages"
-  | "noMessagesHint" | "locked" | "removed" | "roomFailed" | "offline" | "disconnected" | "today" | "yesterday"
-  | "firstUnread" | "toFirstUnread" | "newMessages" | "latest" | "deleted" | "unreadable" | "unfinished" | "edited"
-  | "showMore" | "showLess" | "copyCode" | "copied" | "thread" | "closeThread" | "replyInThread" | "replies"
-  | "noReplies" | "react" | "copyLink" | "linkCopied" | "edit" | "editMessage" | "delete" | "deleteTitle"
-  | "deleteHint" | "save" | "cancel" | "close" | "retry" | "discard" | "keep" | "notSent" | "notChanged" | "notDeleted"
-  | "because" | "inRoom" | "stranded" | "timedOut" | "reloaded" | "forbidden" | "wentWrong" | "message" | "messageTo"
-  | "reply" | "send" | "readOnly" | "emptyMessage" | "tooLong" | "people" | "outsiders" | "attach" | "attachText"
-  | "drop" | "remove" | "uploading" | "uploadFailed" | "uploadLost" | "waitsForUpload" | "lacksUpload" | "tooManyFiles"
-  | "tooLarge" | "download" | "size" | "emojis" | "addEmoji" | "moreEmojis" | "searchEmojis" | "noEmojis" | "skinTone"
-  | "emojiGroups";
+/** A translation. English stands in for the words that it lacks. */
+export type Labels = Partial<AllLabels>;

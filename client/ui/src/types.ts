@@ -3,6 +3,9 @@
 import type { Item } from "@starling/client/messages";
 import type { Attachment, Content } from "./check.js";
 import type { Labels } from "./labels.js";
+import type { Incoming } from "./sound/incoming.js";
+
+export type { Incoming };
 
 /** A message of a room or a thread. Its payload can be any JSON. */
 export type ChatMessage = Item<unknown>;
@@ -26,6 +29,8 @@ export interface RoomInfo {
   data: unknown;
   muted: boolean;
   hidden: boolean;
+  /** Only present while the member has marked the room as unread. `unread` then counts at least 1. */
+  markedUnread?: boolean;
   /** Up to 100. It is 0 while the member is looking at the latest message. */
   unread: number;
   /** The unread mentions, up to 100, if the room's rule has `notify`. They also count in threads, and while muted. */
@@ -97,7 +102,7 @@ export interface CommonOptions {
   theme?: "light" | "dark" | "system" | "page";
   /** "bubbles" puts one's own messages on the other side, as suits a chat of two. Default: rows. */
   layout?: "rows" | "bubbles";
-  labels?: Partial<Labels>;
+  labels?: Labels;
   /** For dates, times and lists of names, such as "de". Default: the browser's. */
   locale?: string;
   /** Default: `name` and `avatar` of the token's `info`. A promise is awaited once for each id. */
@@ -118,6 +123,8 @@ export interface CommonOptions {
   onDiscardFile?: (id: string) => void;
   /** Default: no limit. */
   maxFileBytes?: number;
+  /** Sends photos and videos as they are, with the place where they were taken. Default: false. */
+  keepLocation?: boolean;
   /**
    * Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. Default: the members
    * whose names are known, if the room's rule has `notify`.
@@ -130,6 +137,11 @@ export interface CommonOptions {
   mentionable?: readonly Person[];
   /** Whether members can begin threads. Replies never count as unread, but can be mentions. Default: true. */
   threads?: boolean;
+  /**
+   * Whether quotes are shown and offered, if the room's rule has `quotes`. Default: true, but with a `Composer` of
+   * your own, only an explicit true offers them.
+   */
+  quotes?: boolean;
   /** Whether members are offered to edit messages. Only a check can forbid it. Default: true. */
   edits?: boolean;
   /** Whether members are offered to delete messages. Only a check can forbid it. Default: true. */
@@ -140,6 +152,12 @@ export interface CommonOptions {
   muting?: boolean;
   /** Whether members are offered to hide rooms, and to list the hidden ones. Default: true. */
   hiding?: boolean;
+  /** Whether a chat and a room's header offer search, if the gateway does. Default: true. */
+  search?: boolean;
+  /** Whether a message that the member can't see makes a sound, unless they have turned that off. Default: true. */
+  sound?: boolean;
+  /** Learns of such a message in each tab, also without a sound. If it returns false, this tab plays none. */
+  onIncoming?: (message: Incoming) => unknown;
   /** While it is false, no message is marked as read. Default: true. */
   markRead?: boolean;
   /** Returns fields to add to the payload of a new message. They can't replace ours, and edits keep them. */

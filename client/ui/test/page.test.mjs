@@ -14,18 +14,22 @@ const entryPoints = [fileURLToPath(new URL("../src/elements/page.ts", import.met
 const [{ text: CODE }] = buildSync({ entryPoints, bundle: true, packages: "external", format: "cjs", write: false }).outputFiles;
 const MINUTE = 60_000;
 
-/** Like sessionStorage, it has its items as properties. */
+const WebSocket = class extends EventTarget { close() {} };
+
 function storage() {
   const items = {};
-  return Object.setPrototypeOf(items, storageIn(() => items));
+  return Object.assign(storageIn(() => items), { toJSON: () => items });
 }
 
-/** `session` is who is signed in, null for nobody, or an error. No page hears what another one broadcasts. */
+/** `session` is who is signed in, null for nobody, or an error. No page hears what another one does. */
 function openBrowser(t) {
   t.mock.timers.enable({ apis: ["setTimeout", "Date"], now: 1_800_000_000_000 });
   t.mock.method(performance, "now", () => Date.now());
   const browser = { session: "ada" };
-  const localStorage = storage();
+  const localStorage = (browser.localStorage = storage());
+  const before = { window: globalThis.window, WebSocket: globalThis.WebSocket };
+  Object.assign(globalThis, { window: { localStorage }, WebSocket });
+  t.after(() => Object.assign(globalThis, before));
   const getToken = () => {
     if (browser.session instanceof Error) throw browser.session;
     return browser.session && tokenOf(browser.session);
@@ -38,9 +42,9 @@ function openBrowser(t) {
   };
   browser.load = async (sessionStorage, options = { getToken }) => {
     const globals = {
+      AbortSignal: { timeout: () => new EventTarget() },
       module: {}, require, sessionStorage, localStorage, location: {}, document: { readyState: "complete" },
       addEventListener() {},
-      BroadcastChannel: class { postMessage() {} },
     };
     new Function(...Object.keys(globals), CODE)(...Object.values(globals));
     const page = new globals.module.exports.Page(() => false);
@@ -82,6 +86,7 @@ test("a tab that has missed signOut() erases its work as soon as it finds nobody
   browser.session = null;
   void page.signOut();
   await browser.load(missing);
+  await browser.tick(1);
   assert.deepEqual([hasWork(tab), hasWork(missing)], [false, false]);
 
   // That sign-out says nothing about a later session.
@@ -94,15 +99,13 @@ test("a tab that has missed signOut() erases its work as soon as it finds nobody
 
 test("signOut() also erases the plain messages of the app's own client", async (t) => {
   const browser = openBrowser(t);
-  const tab = (globalThis.sessionStorage = storage());
-  t.after(() => delete globalThis.sessionStorage);
-  const WebSocket = class extends EventTarget { close() {} };
+  const tab = browser.localStorage;
   const client = new Starling("ws://gateway/ws", { getToken: () => tokenOf("ada"), WebSocket });
   client.on("error", () => {});
   const room = client.channel("room");
   room.join().catch(() => {});
   new MessageList(room).send("message", "Secret");
-  const page = await browser.load(tab, { client });
+  const page = await browser.load(storage(), { client });
   assert.equal(hasWork(tab), true);
   void page.signOut();
   await browser.tick(2_000);

@@ -15,6 +15,14 @@ test("each member counts once for each emoji, and only emojis count", () => {
   assert.deepEqual(shown(related), ["👍 2", "🎉 1"]);
 });
 
+test("an emoji counts in its usual spelling, with or without U+FE0F", () => {
+  for (const usual of ["❤\ufe0f", "👍", "✌🏽", "1\ufe0f\u20e3", "🏳\ufe0f\u200d⚧\ufe0f", "🇩🇪"]) {
+    const spellings = [usual.replaceAll("\ufe0f", ""), usual, usual.replace(/^.(?!\ufe0f)/u, "$&\ufe0f")];
+    assert.deepEqual(shown(spellings.map((text, i) => reaction(`fan-${i}`, text))), [`${usual} 3`]);
+  }
+  assert.deepEqual(shown([reaction("ben", "1"), reaction("ben", "#")]), []);
+});
+
 test("the first 1,000 count, whatever one member repeats, and so does the own one", () => {
   const related = [...times(2_000, () => reaction("milo", "👎")), ...times(1_200, (i) => reaction(`fan-${i}`, "👍"))];
   assert.deepEqual(shown(related), ["👎 1", "👍 999"]);

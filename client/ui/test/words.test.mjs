@@ -9,7 +9,7 @@ const show = (parts) => parts.map((part, i) => (i % 2 ? `[${part}]` : part)).joi
 const marked = (text, query) => show(excerptOf(partsOf(text, matchesIn(text, query))));
 
 // Gateways are tested with the same cases. A text without marks is not found.
-const cases = JSON.parse(readFileSync(new URL('../../../gateway/base/words/testdata/cases.json', import.meta.url)));
+const cases = JSON.parse(readFileSync(new URL('../../../gateway/words/testdata/cases.json', import.meta.url)));
 for (const [promise, list] of Object.entries(cases)) {
   test(`what a gateway finds is marked: ${promise}`, () => {
     for (const [query, expected] of list.flatMap(([query, ...texts]) => texts.map((text) => [query, text]))) {
@@ -27,7 +27,7 @@ test('an excerpt begins at a word shortly before the first match, and is short',
 });
 
 test('any text keeps all its characters, and finds itself', () => {
-  const letters = [...'aB ß.12,-+#الבİé\u0301\u00ad发ｶﾞทำ회🎉𠮷ﬁ½\\(\0', '\ud800'];
+  const letters = [...'aB ß.12,-+#الבİé\u0301\u00ad发ｶﾞทำ회🎉𠮷ﬁ½\\(\0', '\ud800', '%', '%20', '%C3%BC', '\u200b'];
   let seed = 1;
   const next = (below) => (seed = seed * 48271 % 0x7fffffff) % below;
   const random = (length) => Array.from({ length: next(length) }, () => letters[next(letters.length)]).join('');

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
+import { until } from '../lib/browser.mjs';
 import { ENTRY, ROW, SIZES, inEngines, named, write } from '../lib/engines.mjs';
 import { fill } from '../lib/ui-load.mjs';
 import { ROOT } from '../lib/ui-site.mjs';
@@ -13,7 +14,61 @@ const ROOMS = {
   elements: (tab, channel) => tab.openPage(`<starling-room token-url="/token" channel="${channel}"></starling-room>`),
 };
 
+/** Chats that work offline. Their client is the global `starling`. */
+const STORING = {
+  React: (tab) => tab.openScene('plain', { offlineAs: tab.member }),
+  elements: (tab) => tab.openPage(`<script type="module">
+    const { src } = document.querySelector('script[async]');
+    // An automated WebKit has no HTTP cache, so its scripts don't take the line that is cut.
+    const script = ${tab.engine === 'webkit'} ? '${tab.site.cluster.origin}/starling-ui.js' : src;
+    const [{ Starling }, { indexedDBStorage }] = [await import(script), await import(script.replace('.js', '/indexeddb.js'))];
+    const getToken = async () => (await fetch('/token')).text();
+    const client = new Starling(new URL('ws', src), { member: '${tab.member}', getToken, storage: indexedDBStorage() });
+    client.on('error', () => {});
+    globalThis.starling = client;
+    document.body.append(Object.assign(document.createElement('starling-chat'), { client }));
+  </script>`),
+};
+
+const stored = () => new Promise((resolve) => {
+  indexedDB.open('starling').onsuccess = ({ target: { result: database } }) => {
+    database.transaction('items').objectStore('items').getAll().onsuccess = ({ target }) => resolve(target.result.join());
+    database.close();
+  };
+});
+
 inEngines((test) => {
+  for (const [kind, open] of Object.entries(STORING)) {
+    test(`${kind}: with a storage, a chat starts offline, catches up, and is erased at a sign-out`, async (tab) => {
+      const channel = await tab.site.room('Team', tab.member, 'ben');
+      const [edited, deleted] = [await tab.site.say(channel, tab.member, 'A typo'), await tab.site.say(channel, 'ben', 'A secret')];
+      await open(tab);
+      await tab.sees(ROW, 'A secret');
+      await tab.click('textarea');
+      await tab.type('Half a thought');
+      await until(() => tab.run(stored), (all) => /A typo/.test(all) && /Half a thought/.test(all), 'the storage');
+      await tab.setOnline(false);
+      await tab.leave();
+      await tab.run(() => sessionStorage.clear());
+      await tab.site.backend.editMessage(channel, edited, { text: 'Corrected' });
+      await tab.site.backend.deleteMessage(channel, deleted);
+
+      await open(tab);
+      await tab.sees(ENTRY, 'Team');
+      await tab.sees('[data-own=true]', 'A typo');
+      await tab.until(() => $('textarea')?.value === 'Half a thought');
+      await tab.setOnline(true);
+      await tab.sees(ROW, 'Corrected');
+      await tab.misses(ROW, 'A secret');
+      await tab.click('textarea');
+      await tab.press('Enter');
+      await tab.sees(`${ROW}[data-mid]`, 'Half a thought');
+      await until(() => tab.run(stored), (all) => !/A secret|"people"/.test(all), 'the storage');
+      await tab.run(() => globalThis.starling.signOut());
+      assert.match(await tab.run(stored), /^\d+$/, "only the storage's generation, a time, may stay");
+    });
+  }
+
   for (const [kind, open] of Object.entries(ROOMS)) {
     async function enter(tab) {
       const channel = await tab.site.room('Team', tab.member, 'ben');
@@ -145,7 +200,7 @@ inEngines((test) => {
     }).listen(0, '127.0.0.1').unref();
     await once(server, 'listening');
     const slow = `http://127.0.0.1:${server.address().port}`;
-    await tab.openFrame(`<starling-chat token-url="/token"></starling-chat>
+    await tab.openFrame(`<starling-chat token-url="/token" channel="${channel}"></starling-chat>
       <script type="module" src="${slow}/app.js"></script><img src="${slow}">`);
     await tab.until((wanted) => frames[0].shown === wanted && frames[0].unread === 1, channel);
     server.close().closeAllConnections();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { deflateSync } from 'node:zlib';
-import { pngChunk } from '../../../client/ui/test/lib/pictures.mjs';
+import { pngChunk } from '../../../client/js/test/lib/pictures.mjs';
 import { OUT } from '../lib/browser.mjs';
 import { SIZES, inEngines } from '../lib/engines.mjs';
 import { ROOT } from '../lib/ui-site.mjs';

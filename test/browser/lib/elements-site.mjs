@@ -66,7 +66,9 @@ class App {
     const page = Object.assign(await newPage(this.site.browser, browser), { sockets: [], files: [] });
     this.site.pages.push(page);
     page.on('websocket', (socket) => page.sockets.push(socket));
-    page.on('request', (request) => page.files.push(...request.url().match(/starling-ui.*/) ?? []));
+    page.on('request', (request) => {
+      if (request.resourceType() === 'script') page.files.push(...request.url().match(/starling-ui.*/) ?? []);
+    });
     await page.addInitScript(() => {
       globalThis.events = [];
       for (const type of ['navigate', 'shown', 'sent', 'unread', 'toggle', 'error']) {

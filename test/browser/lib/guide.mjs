@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { WebSocket } from 'ws';
 import { parse, stringify } from 'yaml';
 import { freePort } from '../../../client/cli/dist/ports.js';
 import { Project } from '../../../client/cli/test/lib.mjs';
@@ -117,7 +116,7 @@ export class Guide {
   /** Returns a client with the token of a page's user. */
   async connect(page) {
     const token = await (await page.request.get(`${this.site}/api/token`)).text();
-    const client = new Starling(`${this.project.env.STARLING_URL.replace('http', 'ws')}/ws`, { WebSocket, token });
+    const client = new Starling(`${this.project.env.STARLING_URL.replace('http', 'ws')}/ws`, { token });
     client.on('error', () => {});
     this.#t.after(() => client.close());
     return client;

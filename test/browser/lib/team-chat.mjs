@@ -7,7 +7,6 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { after, afterEach, before } from 'node:test';
 import { parseEnv } from 'node:util';
-import { WebSocket } from 'ws';
 import { Starling } from '../../../client/js/dist/esm/index.js';
 import { OUT, PATIENCE_MS, launch, newPage, screenshot, until } from './browser.mjs';
 import { lowContrast, sticksOut } from './layout.mjs';
@@ -182,7 +181,7 @@ export const mails = (name) => [...program.output.matchAll(new RegExp(`E-mail to
 
 /** Connects as a page's person or with a token, without the page. */
 export async function connect(t, page, token) {
-  const client = new Starling(`ws://${HOST}:8080/ws`, { WebSocket, token: token ?? await get(page, 'token') });
+  const client = new Starling(`ws://${HOST}:8080/ws`, { token: token ?? await get(page, 'token') });
   client.on('error', () => {});
   t.after(() => client.close());
   return client;

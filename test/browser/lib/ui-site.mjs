@@ -9,7 +9,6 @@ import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { WebSocket } from 'ws';
 import { Backend, signToken } from '../../../client/js/dist/esm/backend.js';
 import { Starling } from '../../../client/js/dist/esm/index.js';
 import { OUT, launch, newPage, until } from './browser.mjs';
@@ -129,7 +128,7 @@ export class Site {
 
   /** Returns a member's client, without a page. */
   async connect(member) {
-    const client = new Starling(this.gateway, { WebSocket, token: await this.#tokenOf(member) });
+    const client = new Starling(this.gateway, { token: await this.#tokenOf(member) });
     this.#clients.push(client);
     return client;
   }

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { WebSocket } from 'ws';
 import { freePort } from '../../../client/cli/dist/ports.js';
 import { Program, Project } from '../../../client/cli/test/lib.mjs';
 import { Starling } from '../../../client/js/dist/esm/index.js';
@@ -51,7 +50,7 @@ test('the marketplace', async (t) => {
   }
   async function connectAs(window) {
     const token = await (await window.request.get(`${site}/starling/token`)).text();
-    const client = new Starling(`${project.env.STARLING_URL}/ws`, { WebSocket, token });
+    const client = new Starling(`${project.env.STARLING_URL}/ws`, { token });
     client.on('error', () => {});
     t.after(() => client.close());
     return client.channel('chat:bike:ben');

@@ -280,7 +280,7 @@ export class Conversation<M extends UIMessage> {
     const continued = this.lines[index];
     // The SDK can't read an output without its call, whose turn may have expired.
     const claims = this.#isStrict ? claimsOf(copy, continued?.message) : [];
-    // Pages shorten the copy of a large answer, although a route for earlier releases drops the field that says so.
+    // Pages shorten the copy of a large answer, and stored turns of earlier releases lack the field that says so.
     const isShortened = continued?.turn && lengthOf(copy) < lengthOf(continued.message);
     const base = this.#isStrict || isShortened
       ? this.#derived.get(copy, continued?.message ?? copy, () => baseOf(turn.payload, continued, claims))

@@ -4,8 +4,9 @@ import type { UIMessage } from "ai";
 import type { Changes } from "./conversation.js";
 import { isListOf, isQuestion, isResult, type ToolResult } from "./payload.js";
 import type { Channel } from "../channel/channel.js";
+import { attempt, tabStorage } from "../base/platform.js";
 import { shared } from "../base/shared.js";
-import { memberOf } from "../list/doubt.js";
+import { memberOf } from "../list/item.js";
 
 export interface Draft<M extends UIMessage> extends Changes<M> {
   /** The questions that wait for this tab's previous answer. */
@@ -24,18 +25,9 @@ export interface Draft<M extends UIMessage> extends Changes<M> {
 
 export const EMPTY: Draft<never> = { replaces: [], questions: [], results: [], sent: [], queued: [] };
 
-/** Uses a storage. Returns undefined if that fails. */
-export function attempt<T>(use: () => T): T | undefined {
-  try {
-    return use();
-  } catch {
-    return undefined; // There is no storage, it is full, or it has nothing.
-  }
-}
-
 /** Keeps a draft for each member, because they can take turns in one tab. */
 export class DraftStore<M extends UIMessage> {
-  #storage = attempt(() => sessionStorage);
+  #storage = tabStorage();
   #channel: Channel;
   /** The author, or "" until the client knows who is signed in. */
   #member = "";

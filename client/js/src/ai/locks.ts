@@ -1,8 +1,8 @@
 // Decides which chat runs the callbacks and tools of a request. A draft alone can't: the chats of a
 // page share theirs, and a browser copies it into a duplicated tab.
 
-import { attempt } from "./draft.js";
 import type { Channel } from "../channel/channel.js";
+import { attempt, tabStorage } from "../base/platform.js";
 import { shared } from "../base/shared.js";
 
 /** Who has a request: this chat, another one of the page, or another tab. Or the browser is still being asked. */
@@ -15,7 +15,7 @@ export class Locks {
   #release = (): void => {};
   #released = new Promise<void>((resolve) => { this.#release = resolve; });
   #changed: () => void;
-  #storage = attempt(() => sessionStorage);
+  #storage = tabStorage();
 
   /** `changed` is called when the browser has answered. */
   constructor(channel: Channel, changed: () => void) {

@@ -174,9 +174,7 @@ export class View<M extends UIMessage> {
     const own = this.turns.find(request)?.payload;
     if (own && sent.length > 0) this.change({ sent: [] });
     if (own && questions.some(({ id }) => id === own.message.id)) {
-      // A route that only keeps the fields of earlier releases drops `unsent`. As there, those questions vanish.
-      const carried = own.replaces ? questionsOf(own) : questions;
-      const asked = new Set(carried.map(({ id }) => id));
+      const asked = new Set(questionsOf(own).map(({ id }) => id));
       this.change({ questions: questions.filter(({ id }) => !asked.has(id)), replaces: [] });
     }
     const last = this.turns.all.at(-1);

@@ -4,6 +4,7 @@ import { parseJson } from "./json.js";
 import { StarlingError } from "../base/errors.js";
 import { now } from "../base/platform.js";
 import { transfer } from "../base/transfer.js";
+import { backoff, sleep } from "../base/wait.js";
 
 export interface BackendOptions {
   /** The address of the gateways, such as https://chat.example.com. With several, a failure selects the next. */
@@ -80,8 +81,6 @@ export const isMissing = (value: string | undefined): boolean => !value?.trim();
 
 export const missing = (what: string): StarlingError => invalid(`${what} is missing: set its environment variable`);
 
-export const sleep = (ms: number): Promise<void> => new Promise((resume) => setTimeout(resume, ms));
-
 /** Builds a path from a template, with each name as one segment. */
 export function path(parts: TemplateStringsArray, ...names: string[]): string {
   return String.raw(parts, ...names.map((name) => {
@@ -151,7 +150,7 @@ export class Http {
         return await attempt();
       } catch (err) {
         if (!(err instanceof BackendError && err.temporary) || failures >= this.#retries) throw err;
-        const wait = Math.max(err.retryAfterMs ?? 0, Math.min(100 * 2 ** failures, 2_000)) * (1 + Math.random() / 2);
+        const wait = Math.max(err.retryAfterMs ?? 0, backoff(failures, 100, 2_000)) * (1 + Math.random() / 2);
         if (now() + wait > deadline) throw err;
         await sleep(wait);
       }

@@ -1,6 +1,8 @@
 // The requests and responses of the HTTP API. docs/http-api.md describes their fields.
 
-export type { Action } from "../base/types.js";
+import type { MemberState, Quoted } from "../base/types.js";
+
+export type { Action, Quoted } from "../base/types.js";
 export type { FileAddress, FileInfo } from "../files/types.js";
 
 /** An event that a backend publishes. */
@@ -111,6 +113,8 @@ export interface StoredMessage {
   opened?: false;
   related?: StoredMessage[];
   counts?: Record<string, number>;
+  /** If the history rule has `quotes`: the message that the payload's `quote` names. */
+  quoted?: Quoted<unknown>;
 }
 
 export interface HistoryPage {
@@ -176,13 +180,13 @@ export interface MembershipSettings {
   caughtUp?: boolean;
   /**
    * true hides all earlier messages from a new member, and false shows them again. true fails for a member who
-   * sees them, and at a gateway that is too old for it.
+   * sees them.
    */
   hidePast?: boolean;
 }
 
 /** A channel to which a member belongs. */
-export interface InboxEntry {
+export interface InboxEntry extends Omit<MemberState, "hidden"> {
   channel: string;
   /** The number of unread messages, up to 100. */
   unread: number;
@@ -198,7 +202,6 @@ export interface InboxEntry {
   data?: unknown;
   /** What `setRoom` has stored. */
   room?: unknown;
-  muted?: boolean;
 }
 
 export interface InboxPage {

@@ -1,10 +1,11 @@
 // Writes an open message with short requests, one at a time.
 
 import { Contents } from "./contents.js";
-import { BackendError, invalid, sleep } from "./http.js";
+import { BackendError, invalid } from "./http.js";
 import type { Appended, Piece, State } from "./types.js";
 import { PASSING } from "../base/pack.js";
 import { now } from "../base/platform.js";
+import { backoff, sleep } from "../base/wait.js";
 
 /** @internal */
 export const INTERVAL_MS = 50;
@@ -160,7 +161,7 @@ export class Writer {
       } catch (err) {
         const left = this.#accepted + leaseMs - now();
         if (!(err instanceof BackendError) || isRefusal(err) || left <= 0) throw err;
-        await sleep(Math.min(left, Math.max(err.retryAfterMs ?? 0, Math.min(INTERVAL_MS * 2 ** failures, 500))));
+        await sleep(Math.min(left, Math.max(err.retryAfterMs ?? 0, backoff(failures, INTERVAL_MS, 500))));
       }
     }
   }

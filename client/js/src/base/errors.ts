@@ -13,6 +13,7 @@ export type ServerErrorCode =
   | "quota_exceeded"
   | "rate_limited"
   | "too_many_channels"
+  | "too_late"
   | "unavailable";
 
 /** Error codes of the client itself. */
@@ -36,6 +37,8 @@ export class StarlingError extends Error {
 export interface Refusal {
   code?: string;
   message?: string;
+  reason?: string;
+  scope?: "request" | "channel" | "connection";
   channel?: string;
   request?: string;
   retryAfterMs?: number;
@@ -45,6 +48,10 @@ export interface Refusal {
 /** A gateway refused a request or the connection. */
 export class RefusedError extends StarlingError {
   override name = "RefusedError";
+  /** Tells errors with the same code apart: see docs/protocol.md. */
+  declare readonly reason?: string;
+  /** What must wait until the request is repeated, if the gateway says so. */
+  declare readonly scope?: Refusal["scope"];
   /** The channel concerned, if any. */
   declare readonly channel?: string;
   /** The type of the refused request; undefined if the connection was refused. */
@@ -56,9 +63,10 @@ export class RefusedError extends StarlingError {
   /** The close code, if the connection was refused. */
   declare readonly closeCode?: number;
 
-  constructor({ code = "unknown", message = "", channel, request, retryAfterMs, limitBytes }: Refusal, closeCode?: number) {
+  constructor({ code = "unknown", message = "", ...refusal }: Refusal, closeCode?: number) {
     super(code, message);
-    Object.assign(this, { channel, request, retryAfterMs, limitBytes, closeCode });
+    const { reason, scope, channel, request, retryAfterMs, limitBytes } = refusal;
+    Object.assign(this, { reason, scope, channel, request, retryAfterMs, limitBytes, closeCode });
   }
 
   /** Whether the same request may succeed later. */

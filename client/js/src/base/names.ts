@@ -1,4 +1,4 @@
-// Whom a payload names. The rules are those of gateway/base/message/hints.go.
+// Whom a payload names. The rules are those of gateway/message/hints.go.
 
 /** Gateways stop after this many names. They skip invalid and repeated ones, so a later one may still count. */
 const MAX_NAMES = 50;

@@ -6,6 +6,21 @@ import { StarlingError } from "./errors.js";
 /** Returns the time in milliseconds since some moment. It never goes back if that is possible. */
 export const now = (): number => (globalThis.performance ?? Date).now();
 
+/** Returns undefined if a function throws, as a storage does that is blocked or full. */
+export function attempt<T>(use: () => T): T | undefined {
+  try {
+    return use();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns a page's localStorage, unless it is blocked. That of Node would print a warning. */
+export const browserStorage = (): Storage | undefined => attempt(() => window.localStorage) ?? undefined;
+
+/** Returns a page's sessionStorage, unless it is blocked. That of Node would be shared by all users of a server. */
+export const tabStorage = (): Storage | undefined => attempt(() => window.sessionStorage) ?? undefined;
+
 /** Returns a random id with 128 bits. */
 export function randomId(): string {
   const random = new Uint32Array(4).map(() => Math.random() * 2 ** 32);

@@ -13,7 +13,7 @@ export type Except = "connection" | "member" | "none";
 export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop" | "delete";
 
 /** What a history rule can turn on: `mentions` with `notify`, and the others with the field of their name. */
-export type Feature = "mentions" | "files" | "search";
+export type Feature = "mentions" | "files" | "search" | "quotes";
 
 /** The argument of `getToken`. */
 export interface TokenRequest {
@@ -44,17 +44,29 @@ export interface JoinOptions {
   after?: string;
 }
 
+/** A place for texts on this device, such as React Native's AsyncStorage. */
+export interface KeyValueStorage {
+  getItem(key: string): Promise<string | null> | string | null;
+  setItem(key: string, value: string): unknown;
+  removeItem(key: string): unknown;
+}
+
 export interface Options {
-  /** The member id, for gateways that allow anonymous clients. Others take it from the token. */
+  /**
+   * Whom the client is for. With `getToken`, another member's token counts as nobody's. Without a token, it is the
+   * id for gateways that allow anonymous clients.
+   */
   member?: string;
   /** A token that does not expire while the client is in use. */
   token?: string;
   /**
    * Returns a new token: to connect, before the old one expires, and after a gateway has refused
-   * it.
+   * it. Returns null if nobody is signed in.
    */
-  getToken?: (request: TokenRequest) => string | Promise<string>;
-  /** A WebSocket constructor. Default: the global one, which browsers and Node 22 have. */
+  getToken?: (request: TokenRequest) => string | null | Promise<string | null>;
+  /** Where the client keeps its member's work. Its methods may return promises. Default: localStorage. */
+  storage?: KeyValueStorage;
+  /** A WebSocket constructor. Default: the global one, which browsers, React Native and Node have. */
   WebSocket?: WebSocketConstructor;
   /**
    * A transport to use if WebSocket connections never open, for example behind a proxy. Default:
@@ -68,8 +80,6 @@ export interface Options {
   backoff?: {
     firstMs?: number;
     maxMs?: number;
-    /** @deprecated Use maxMs. */
-    mostMs?: number;
   };
   /** The maximum number of publishes without an answer. Default: 256. */
   maxQueued?: number;
@@ -86,6 +96,11 @@ export interface Status {
    * `closed`: by the program.
    */
   readonly phase: "idle" | "connecting" | "online" | "waiting" | "failed" | "closed";
+  /**
+   * Whether `getToken` has named a member. It is undefined until then, also after the Back button and when another
+   * tab has seen somebody else. Unless it is true, show nothing of the member, and let nobody write.
+   */
+  readonly signedIn: boolean | undefined;
   /** Whether a new connection is about to replace the current one. */
   readonly moving: boolean;
   /** The gateway's name, or "" if there is no connection. */
@@ -118,7 +133,7 @@ export interface ClientEvents {
   };
   /** Each event of the current connection. @internal */
   "starling:frame": Frame;
-  /** The first token has named the member, which changes no status. @internal */
+  /** The first token has named the member. Only clients of ed88f1f2 emit it, instead of `status`. @internal */
   "starling:named": void;
 }
 
@@ -218,7 +233,7 @@ export type Seen = Required<Omit<Membership, "role">>;
 /** A member of a channel. The position needs `shareReads` in the channel's history rule. */
 export interface Membership {
   readonly member: string;
-  /** "member", unless your backend has set another. Undefined if the gateway is too old for roles. */
+  /** "member", unless your backend has set another. */
   readonly role?: string;
   /** The mid of the last message that the member has read, if any. */
   readonly read?: string;
@@ -226,13 +241,18 @@ export interface Membership {
   readonly at?: number;
 }
 
-/** What members can change about their own membership. Omitted fields stay as they are. */
-export interface MembershipChange {
+/** What a member has chosen for one of their rooms. It applies on all devices, and other members never see it. */
+export interface MemberState {
   /** A muted room causes no notices, and is not in the total of unread messages. */
   muted?: boolean;
   /** A hidden room is not in the inbox until its next message. */
   hidden?: boolean;
+  /** Until the next read, a marked room counts as at least one unread message in totals. */
+  markedUnread?: boolean;
 }
+
+/** What members can change about their own membership. Omitted fields stay as they are. */
+export type MembershipChange = MemberState;
 
 export interface PageOptions {
   /** How many to load: up to 100 messages or entries of the inbox (default: 50), or 1000 memberships (default: 100). */
@@ -258,7 +278,7 @@ export interface InboxOptions extends PageOptions {
 }
 
 /** A channel in which this member has a membership. */
-export interface InboxEntry<E extends object = Record<string, any>> {
+export interface InboxEntry<E extends object = Record<string, any>> extends Readonly<MemberState> {
   readonly channel: string;
   /** The number of unread messages, up to 100. */
   readonly unread: number;
@@ -276,9 +296,6 @@ export interface InboxEntry<E extends object = Record<string, any>> {
   readonly data?: unknown;
   /** What your backend has stored for the room, if anything, such as its title. All members get the same. */
   readonly room?: unknown;
-  readonly muted?: boolean;
-  /** Only in pages with the option `hidden`. */
-  readonly hidden?: boolean;
 }
 
 export interface InboxPage<E extends object = Record<string, any>> {
@@ -325,6 +342,8 @@ export interface Unread {
   readonly unread: Record<string, number>;
   /** The mid of the last message that the member has read, if any. */
   readonly read: Record<string, string>;
+  /** The mid of the oldest unread message, if that was asked for. @internal */
+  readonly first?: string;
 }
 
 /** A published event. */
@@ -335,6 +354,8 @@ export interface Published<P = unknown, T extends string = string> {
   readonly from: string | undefined;
   /** The message id: the same for all receivers, and never reused. */
   readonly mid: string | undefined;
+  /** The key with which it was published. Only its author gets it. */
+  readonly key?: string;
   readonly payload: P;
   /** When the gateway sent it, in milliseconds since 1970. */
   readonly ts: number;
@@ -354,7 +375,15 @@ export interface Published<P = unknown, T extends string = string> {
   readonly related?: Published<any>[];
   /** In those pages: the number of events about it, by type, up to 1000 of each. */
   readonly counts?: Record<string, number>;
+  /** In pages, if the channel offers `quotes`: the message that the payload's `quote` names. It may be left out. */
+  readonly quoted?: Quoted;
 }
+
+/** The original of a quote. It is `gone` if it is deleted, expired, hidden from the member, or not in the channel. */
+export type Quoted<P = any> =
+  | { readonly mid: string; readonly gone: true }
+  | ({ readonly mid: string; readonly gone?: undefined; readonly from?: string }
+    & Pick<Published<P>, "type" | "info" | "ts" | "rev" | "about" | "opened" | "payload">);
 
 /**
  * An event of any type in E. Checking its `type` narrows its `payload`, unlike with
@@ -439,13 +468,13 @@ export interface PublishOptions {
    * The channel needs history.
    */
   about?: string;
-  /** Publishes without `about` while the gateways are too old for it. @internal */
+  /** Publishes without `about` while gateways refuse it, because their history rules differ. @internal */
   aboutIsOptional?: boolean;
   /** @internal */
   progress?: Progress;
 }
 
-/** The client fills it in for a publish. @internal */
+/** What the client and the sender of a publish tell each other. @internal */
 export interface Progress {
   /** Fails the publish, unless it is on its way and a gateway accepts it. */
   cancel?(): void;
@@ -453,6 +482,14 @@ export interface Progress {
   isInDoubt?: boolean;
   /** The `Author` who wrote the message. A repetition must not pass to the next member. */
   author?: number;
+  /** Whether its key is random, so that a late retry can only find this message. */
+  mayBeLate?: boolean;
+  /** When an earlier request began that a gateway may have accepted, by `Date.now()`. */
+  triedAt?: number;
+  /** Whether a reply had `partial`. Then only the database can tell whether the message was lost. */
+  wasPartial?: boolean;
+  /** Whether it is sent now or never, and holds up no other message. */
+  isOnce?: boolean;
 }
 
 /** A frame from a gateway. */
@@ -462,6 +499,7 @@ export interface Frame {
   channel?: string;
   from?: string;
   mid?: string;
+  key?: string;
   offset?: string;
   /** Set by the client. */
   signal?: boolean;

@@ -15,6 +15,9 @@ import type {
 } from "../base/types.js";
 import { Typing } from "./typing.js";
 
+const BRIEF_MS = 60_000;
+// A connection that works has a sign of life this often.
+const HEARTBEAT_MS = 30_000;
 /** What a member may do if the gateway names nothing else. */
 const USUAL: readonly Action[] = ["join", "publish", "presence", "typing", "history", "stop"];
 
@@ -56,6 +59,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   declare readonly typing: Typing;
   /** A time of the current gateway, since which it has delivered all events. @internal */
   declare joinedAt: number;
+  /**
+   * Whether the latest join came within a minute. After a longer absence, a channel without `keep` may have
+   * forgotten the deletions of that time. @internal
+   */
+  declare wasBrieflyAway: boolean;
   #owner: Owner;
   #connector: Connector;
   #state: ChannelState = "left";
@@ -130,6 +138,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     return Boolean(this.#features?.includes(feature));
   }
 
+  /** Whether the database has the channel's messages. Like `allowed`, it needs a join. @internal */
+  get isKept(): boolean {
+    return Boolean(this.#last?._reply!.kept);
+  }
+
   /**
    * Joins the channel, and connects first if necessary. Resolves when joined. Rejects if a gateway
    * refuses or the client is closed, which `state` and the `error` event also report. Call it again
@@ -201,6 +214,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
 
   /** Deletes a message. Otherwise like `edit`. */
   delete(mid: string): Promise<{ mid: string }> {
+    this._emit("starling:deleting", { mid });
     return this.#request("delete", { mid }, { _slot: mid });
   }
 
@@ -266,6 +280,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * belong to it. Otherwise like `edit`.
    */
   async updateMembership(change: MembershipChange): Promise<void> {
+    if (change.markedUnread) this._emit("starling:marking");
     await this.#request("membership", change, { _slot: Object.keys(change).join() });
   }
 
@@ -310,6 +325,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (!subscription?._reply) return;
     const { partial = false, recovered, offset } = subscription._reply;
     const again = subscription === this.#current;
+    const silentMs = Date.now() - (this.#last?._connection._heardAt ?? 0);
     this.#current = this.#last = subscription;
     this.presence._show(subscription._view);
     this.typing._show(subscription._view._typing);
@@ -318,6 +334,8 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (!again) {
       const { gateway } = connection._welcome;
       const awayMs = this.#lostAt && now() - this.#lostAt;
+      // After a sleep, awayMs only begins when the client finds its connection dead.
+      this.wasBrieflyAway = Math.max(awayMs, silentMs - HEARTBEAT_MS) <= BRIEF_MS;
       const missed = awayMs || this.#after;
       this.#lostAt = 0;
       this.#after = undefined;
@@ -433,14 +451,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   }
 
   async #publish(type: string, payload: unknown, options: PublishOptions): Promise<{ mid: string }> {
-    const { except, store, latest, about, timeoutMs } = options;
+    const { except, store, latest, about, timeoutMs, progress } = options;
     const signal = store === false;
     // Repeated signals do no harm.
     const { key = signal ? undefined : randomId() } = options;
     const plain = { type, payload, except, key, store, latest };
     const reply = await this.#request("publish", { ...plain, about }, {
-      _slot: signal ? latest : undefined, _once: signal && latest === undefined, _timeoutMs: timeoutMs,
-      _progress: options.progress,
+      _slot: signal ? latest : undefined, _once: signal ? latest === undefined : progress?.isOnce,
+      _timeoutMs: timeoutMs, _progress: progress, _key: key, _isKept: () => this.isKept,
       _withoutAbout: options.aboutIsOptional ? JSON.stringify({ channel: this.name, ...plain }) : undefined,
     });
     // During a move, a gateway may not know that this client is excluded.

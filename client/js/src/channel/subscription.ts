@@ -7,14 +7,22 @@ import type { Action } from "../base/types.js";
 
 const RETRY_MS = 1_000;
 
+interface JoinReply {
+  partial?: boolean;
+  recovered?: boolean;
+  offset?: string;
+  kept?: boolean;
+  allow?: Action[];
+  features?: string[];
+}
+
 type Answered = (err?: RefusedError) => void;
 
 export class Subscription {
   readonly _connection: Connection;
   readonly _view = new View();
   /** The payload of the last reply to a join, with the latest `allow`. Undefined until the channel is joined. */
-  _reply:
-    { partial?: boolean; recovered?: boolean; offset?: string; allow?: Action[]; features?: string[] } | undefined;
+  _reply: JoinReply | undefined;
   /** How many of the latest messages the join has requested, until the first may have arrived. */
   _limit: number | undefined;
   /** The position after the last event, if the channel has history and nothing is missing. */

@@ -47,6 +47,8 @@ export class Connection {
   _open = false;
   /** The gateway's time in its welcome or latest answer, in milliseconds since 1970. */
   _answeredAt = 0;
+  /** The time of the latest heartbeat, on the clock that keeps going while the device sleeps. */
+  _heardAt = Date.now();
   /** The last round trip time in milliseconds. */
   _rttMs: number | null = null;
   /** The gateway has asked the client to move, and the delay is over. */
@@ -125,6 +127,7 @@ export class Connection {
     } else if (type === "welcome") {
       this.#welcomed(frame);
     } else if (type === "pong") {
+      this._heardAt = Date.now();
       this._rttMs = now() - payload.sent;
       this.#listener._measured();
     } else if (type === "error" && !this._open) {

@@ -5,11 +5,12 @@
 
 import { Connection, NO_WELCOME } from "./connection.js";
 import { ClosedError, type Refusal, RefusedError, StarlingError, TokenError } from "../base/errors.js";
-import type { Author, Identity } from "./identity.js";
+import type { Author, Identity, Verdict } from "./identity.js";
 import { now, randomId, resolve } from "../base/platform.js";
 import { Tokens } from "./token.js";
 import { type Dial, webSocketDial } from "./transport.js";
 import type { Frame, Options, TokenRequest } from "../base/types.js";
+import { backoff } from "../base/wait.js";
 
 // Packets to a dead machine may just disappear. A healthy gateway answers much faster.
 const DIAL_MS = 2_500;
@@ -34,8 +35,8 @@ export interface ConnectorListener {
   getIdentity(): Identity;
   /** The previous member's connections are closed. Another has been signed in since this author's question. */
   _replaced(author?: Author): void;
-  /** The first token has come, so earlier authors may be doubtful now. */
-  _named(): void;
+  /** getToken has answered, and the connections of a member who is gone are closed. */
+  _heard(verdict: Verdict, author: Author): void;
   /** The status may have changed. */
   _changed(): void;
   /** A connection is open and can join channels. Call _takeOver when it has. */
@@ -58,6 +59,10 @@ export class Connector {
   _retryAt = 0;
   /** Whether `_rest` has ended the connections. */
   _isResting = false;
+  /** Whether getToken has failed for a connection since its latest answer. */
+  _hasFailed = false;
+  /** The answer without which no connection is made. */
+  #awaited: Promise<unknown> | undefined;
   /** All connections, including replaced ones until their overlap is over. */
   #connections = new Set<Connection>();
   /** The last attempt to give the gateway a new token. */
@@ -110,6 +115,23 @@ export class Connector {
     return this.#options.getToken && this.#tokens._identify();
   }
 
+  /** Lets new connections wait for an answer of `_identify`. */
+  _waitFor(answer: Promise<unknown>): void {
+    this.#awaited = answer;
+  }
+
+  /** Makes the next connection get a new token. Reports whether there can be one. */
+  _dropToken(): boolean {
+    this.#tokens._drop();
+    return Boolean(this.#options.getToken);
+  }
+
+  /** Closes all connections, and makes one when there is a new token. */
+  _startOver(): void {
+    this._pause();
+    if (this.#running) this.#retryLater();
+  }
+
   /** Notes that a message was written. With isInDoubt, the answer to the latest `_identify` tells by whom. */
   _written(isInDoubt: boolean): void {
     this.#tokens._begin();
@@ -119,10 +141,7 @@ export class Connector {
   /** Like #connect, also if it was stopped. */
   _start(): void {
     if (!this.#running && !this._isResting) {
-      this.#tokens = new Tokens(this.#options, this.#listener.getIdentity(), (verdict, author) => {
-        if (verdict === "first") this.#listener._named();
-        if (verdict === "other") this.#reconnectAsOther(author);
-      });
+      this.#tokens = new Tokens(this.#options, this.#listener.getIdentity(), (...heard) => this.#heard(...heard));
     }
     if (!this.#running) {
       this.#route = undefined;
@@ -132,6 +151,20 @@ export class Connector {
     this.#running = true;
     this._isResting = false;
     this.#connect();
+  }
+
+  /** Acts as if getToken had just returned null. */
+  _dismiss(): void {
+    const identity = this.#listener.getIdentity();
+    this.#heard(identity.hear(identity.author, null), identity.author);
+  }
+
+  #heard(verdict: Verdict, author: Author): void {
+    this._hasFailed = false;
+    if (verdict === "nobody") this.#disconnect();
+    if (verdict === "other") this.#reconnectAsOther(author);
+    this.#listener._heard(verdict, author);
+    if (verdict === "first" && this.#running && !this._current) this.#connect();
   }
 
   /** Connects at once. If there is a connection, the new one replaces it. */
@@ -178,11 +211,15 @@ export class Connector {
 
   /** Closes all connections until the next check. By then, the token's member may have signed out. */
   _pause(): void {
+    this.#disconnect();
+    if (this.#running) this.#listener._changed();
+  }
+
+  #disconnect(): void {
     this.#tokens?._drop();
     this.#cancelRetry();
     clearTimeout(this.#renewalTimer);
     this.#closeExcept();
-    if (this.#running) this.#listener._changed();
   }
 
   /** Closes all connections, except for the next one if it is given. */
@@ -230,7 +267,7 @@ export class Connector {
     let retry = false;
     try {
       // The program may still add listeners for errors.
-      await undefined;
+      await this.#awaited;
       if (this._next !== connection) return;
       this.#route ??= route(this.#url, this.#options);
       retry = true;
@@ -242,17 +279,20 @@ export class Connector {
       if (this._next !== connection) return;
       this.#connections.delete(connection);
       this._next = undefined;
+      this._hasFailed = retry;
       this.#refused(err as StarlingError, retry);
     }
   }
 
   #dial(connection: Connection, { _dials, ...target }: Route, token: string | undefined): void {
-    const dialMs = Math.min(MAX_DIAL_MS, DIAL_MS * 2 ** this.#backoff._attempt);
+    const dialMs = backoff(this.#backoff._attempt, DIAL_MS, MAX_DIAL_MS);
     // Try the other dial with every second attempt. A move uses the one that works.
     const other = ++this.#attempts > ATTEMPTS_BEFORE_FALLBACK && this.#attempts % 2 === 0;
     this.#dialIndex = +other ^ (this._current ? this.#dialIndex : 0);
     const dial = _dials[this.#dialIndex] ?? _dials[0]!;
     try {
+      // A browser would hide that the header is too large, so it would look like an outage.
+      if (token && token.length > 8_192) throw new Error("token over 8 KiB");
       connection._dial(dial, { ...target, get url() { return new URL(target._address); }, token }, dialMs);
     } catch (err) {
       // The browser's message contains the token, which must not get into logs.
@@ -265,7 +305,9 @@ export class Connector {
     this.#attempts = 0;
     this.#isExplained = true;
     this.#tokens._sync(connection._answeredAt);
-    const { welcomed: member } = this.#listener.getIdentity();
+    const { welcomed: member, expected } = this.#listener.getIdentity();
+    // Only the gateway can read a token that is no JWT.
+    if (expected && expected !== connection._welcome.memberId) return this._dismiss();
     if (member && member !== connection._welcome.memberId) this.#replaceMember(connection);
     this.#listener._welcomed(connection);
     if (!this._current) this._takeOver();
@@ -371,7 +413,7 @@ export class Connector {
       try {
         await connection._request("auth", JSON.stringify({ token }));
       } catch (err) {
-        if (!/another member/.test((err as Error).message) || !this._usable.includes(connection)) throw err;
+        if ((err as RefusedError).reason !== "other_member" || !this._usable.includes(connection)) throw err;
         this.#reconnectAsOther();
       }
       if (connection === this._current) this.#planRenewal(connection);
@@ -425,7 +467,7 @@ function route(url: string, { WebSocket, fallback, member }: Options): Route {
   const found = WebSocket ?? globalThis.WebSocket;
   const dials = [found && webSocketDial(found), fallback].filter((dial) => Boolean(dial)) as Dial[];
   if (dials.length > 0) return { _address: resolve(url), member, session: randomId(), _dials: dials };
-  throw new StarlingError("invalid_options", "no WebSocket: pass that of the npm package ws as an option");
+  throw new StarlingError("invalid_options", "no global WebSocket: pass a class as the option WebSocket");
 }
 
 /** Exponential backoff with full jitter, which spreads the clients of a dead gateway. */
@@ -440,7 +482,7 @@ export class Backoff {
   #restartUntil = -Infinity;
 
   constructor(random = () => Math.random(), options?: Options["backoff"]) {
-    const { firstMs = 1_000, mostMs = 30_000, maxMs = mostMs } = options ?? {};
+    const { firstMs = 1_000, maxMs = 30_000 } = options ?? {};
     this.#isDefault = !options;
     this.#random = random;
     this.#firstMs = firstMs;
@@ -449,7 +491,7 @@ export class Backoff {
 
   /** Returns the next wait in milliseconds: a random time on top of minMs. */
   _next(minMs = 0): number {
-    let limit = Math.min(this.#maxMs, this.#firstMs * 2 ** this._attempt);
+    let limit = backoff(this._attempt, this.#firstMs, this.#maxMs);
     if (minMs >= LONG_WAIT_MS) limit = Math.min(limit, this.#firstMs);
     else if (now() < this.#restartUntil && limit > RESTART_WAIT_MS) limit = RESTART_WAIT_MS;
     else this._attempt += 1;

@@ -1,5 +1,7 @@
 // Who is signed in. The client can't see the app's session, so it asks, and the answer takes a while.
 
+import type { Options } from "../base/types.js";
+
 /**
  * Stands for whoever is signed in from one question until the next. Each message, request and join carries one.
  * Only an `Identity` can read it.
@@ -17,7 +19,7 @@ export const KNOWN_MEMBER: Author = 0;
 export type Standing = "pending" | "known" | "doubtful";
 
 /** How an answer compares with the earlier ones. It is `outdated` if a later question has an answer already. */
-export type Verdict = "first" | "same" | "other" | "outdated";
+export type Verdict = "first" | "same" | "other" | "nobody" | "outdated";
 
 export class Identity {
   /**
@@ -33,6 +35,8 @@ export class Identity {
   welcomed = "";
   /** The member that the options name, if nobody else can sign in. */
   readonly fixed: string | undefined;
+  /** The member that the options name, if tokens may name another one. */
+  expected: string | undefined;
 
   // Questions are numbered. These are the latest that was asked, that is no longer open, that has an answer,
   // and that has announced a sign-in.
@@ -42,14 +46,21 @@ export class Identity {
   #announced = 0;
   /** The earliest author that is not doubtful. */
   #proven = 0;
+  /** The question that only an answer can settle, and no failure, or 0. */
+  #doubted = 0;
 
-  constructor(fixed?: string) {
-    this.fixed = fixed;
+  constructor({ member, getToken }: Pick<Options, "member" | "getToken"> = {}) {
+    if (getToken) this.expected = member ? `${member}` : undefined;
+    else this.fixed = member;
   }
 
   /** Whose work the client has, also if no gateway can be reached, or "". */
   get member(): string {
-    return this.welcomed || (this.subject ?? this.fixed ?? "");
+    return this.welcomed || this.subject || this.fixed || (this.state !== "nobody" && this.expected) || "";
+  }
+
+  get isInDoubt(): boolean {
+    return this.#doubted > this.#answered;
   }
 
   /** The author of what begins now. */
@@ -73,20 +84,34 @@ export class Identity {
     return this.#asked;
   }
 
-  /**
-   * Notes an answer that was requested in an author's time: a token's subject, or null for nobody. After "nobody",
-   * the member is remembered, because the same one may return.
-   */
+  /** Notes that the member may be gone. */
+  doubt(): void {
+    this.#doubted = this.ask();
+  }
+
+  /** Reports once that an answer has ended the doubt. */
+  endDoubt(): boolean {
+    const isOver = this.#doubted > 0 && !this.isInDoubt;
+    if (isOver) this.#doubted = 0;
+    return isOver;
+  }
+
+  /** Notes an answer that was requested in an author's time: a token's subject, or null for nobody. */
   hear(author: Author, subject: string | null): Verdict {
     if (author < this.#answered) return "outdated";
-    this.#answered = author;
     const before = this.subject;
-    if (subject === null) this.state = "nobody";
-    if (subject === null || (subject === "" && before !== undefined)) return "same";
+    if (subject === "" && before) return "same";
+    this.#answered = author;
+    if (subject === null) {
+      [this.state, this.subject, this.welcomed, this.#proven] = ["nobody", undefined, "", author + 1];
+      this.settle(author);
+      return "nobody";
+    }
+    if (subject === "" && before === "") return "same";
     if (this.state !== "unsure" || author >= this.#settled) this.state = "member";
     this.subject = subject;
     if (before) return before === subject ? "same" : "other";
-    this.#proven = Math.min(author, this.#announced);
+    this.#proven = this.expected ? 0 : Math.min(author, this.#announced);
     this.settle(this.#proven - 1);
     return "first";
   }
@@ -110,10 +135,5 @@ export class Identity {
     this.subject = undefined;
     if (!this.fixed) this.welcomed = "";
     this.#answered = this.#settled = this.ask();
-  }
-
-  /** The form in which bundles of 86969ebb read this: see released.ts. @internal */
-  get counters(): { asked: number; known: number; doubted: number; kept: number } {
-    return { asked: this.#asked, known: this.#settled, doubted: this.#proven, kept: this.#settled + 1 };
   }
 }

@@ -1,5 +1,5 @@
 // The requests that no gateway has answered yet. Each publish has a key, so that a retry cannot
-// deliver it twice. Gateways remember keys for two minutes, and the queue gives up before that.
+// deliver it twice. Gateways remember keys for two minutes. A later retry is marked as such, or fails.
 
 import type { Connection } from "./connection.js";
 import { QueueFullError, type RefusedError, StarlingError, TimeoutError } from "../base/errors.js";
@@ -11,13 +11,13 @@ const DEFAULT_PAUSE_MS = 1_000;
 // This long after a pause, the rate limit is no longer what requests wait for.
 const CALM_MS = 500;
 const MAX_MS = 110_000;
-// The envelope around the payload, with type and id.
+// The envelope around the payload, with type and id, and the payload's `ageMs`.
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
 export const NEEDS_NO_JOIN = /edit|delete|stop|read|membership|upload|file/;
 /** The types of requests that need no order, and so never wait for a channel's messages. */
 const OVERTAKES = /history|unread|inbox|memberships|mentions|search|upload|file|stop/;
-const READS = /history|unread|inbox|memberships|mentions|search|upload|file/;
+export const READS = /history|unread|inbox|memberships|mentions|search|upload|file/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */
@@ -32,14 +32,18 @@ export interface Request {
   /** How long it may wait despite `_once`. */
   _waitMs?: number;
   _progress?: Progress;
+  /** The key of a publish. */
+  _key?: string;
+  /** Whether the gateway that `_via` returns can tell late retries from new messages. */
+  _isKept?(): boolean;
   /** Whose it is. */
   _author?: Author;
   /** Who was signed in when it was made. That is later than `_author` if a message is repeated. */
   _sender?: Author;
   _timeoutMs?: number;
-  /** The payload to send instead if the gateways are too old for `about`. */
+  /** The payload to send instead while gateways refuse `about`, because their history rules differ. */
   _withoutAbout?: string;
-  /** It fails at a gateway without this feature, which might misunderstand it. */
+  /** It fails at a gateway that does not offer this feature. */
   _needs?: Feature;
 }
 
@@ -59,6 +63,8 @@ interface Item extends Request {
   _inFlight?: Connection | false;
   /** When it was first sent, on the clock that keeps going while a device sleeps. */
   _sentAt?: number;
+  /** Whether it is a late retry. That may wait for the database, so later messages don't wait for it. */
+  _isLate?: boolean;
   /** Not sent before this time. */
   _notBefore: number;
   _resolve(reply: any): void;
@@ -70,6 +76,12 @@ interface Throttle {
   _pausedUntil: number;
   /** How many requests may be in flight. It begins at one, and grows slowly. */
   _window: number;
+}
+
+/** Returns what a refusal holds up. Publishes never wait for reads, nor for changes that need the database. */
+function scopeOf(type: string, { code, scope }: RefusedError): NonNullable<RefusedError["scope"]> {
+  if (READS.test(type) || (code === "unavailable" && !/publish|update/.test(type))) return "request";
+  return scope ?? (code === "unavailable" ? "channel" : "connection");
 }
 
 export class Queue {
@@ -120,6 +132,7 @@ export class Queue {
       _once: request._once && !waitMs,
       _json: json,
       _timer: setTimeout(waitMs ? cancel : timedOut, Math.min(waitMs || MAX_MS, timeoutMs)),
+      _sentAt: request._progress?.triedAt,
       _notBefore: 0,
       _resolve: resolve,
       _reject: reject,
@@ -141,13 +154,19 @@ export class Queue {
       return;
     }
     let next = Infinity;
-    /** The channels with a message on a connection that has been replaced. Later ones must not overtake it. */
-    const moving = new Set<string | undefined>();
+    /** The latest message of each channel, up to the current one, or the first that is not on its way. */
+    const ahead = new Map<string | undefined, Item>();
     /** How many requests of each channel are in flight or waiting, up to the current one. */
     const counts = new Map<string | undefined, number>();
     /** How many of them are in flight. */
     const sent = new Map<string | undefined, number>();
     for (const item of this.#items) {
+      const connection = item._via();
+      const isOrdered = item._type === "publish" && !item._once && item._slot === undefined && !item._isLate;
+      const earlier = isOrdered ? ahead.get(item._channel) : undefined;
+      // It must not overtake one that waits, or is on a connection that has been replaced.
+      if (earlier && (!connection || earlier._inFlight !== connection) && !item._inFlight) continue;
+      if (isOrdered && (!earlier || earlier._inFlight === connection)) ahead.set(item._channel, item);
       const own = sent.get(item._channel) ?? 0;
       const { _window: window } = this.#throttle;
       // A slow channel may have taken the whole window. Each further one gets half as much.
@@ -161,13 +180,13 @@ export class Queue {
         if (isPaused) next = Math.min(next, throttle._pausedUntil);
         if (isPaused || count > throttle._window) continue;
       }
-      const connection = item._via();
-      if (item._type === "publish" && !item._once && item._slot === undefined) {
-        if (item._inFlight && item._inFlight !== connection) moving.add(item._channel);
-        if (moving.has(item._channel)) continue;
-      }
       if (item._notBefore > now()) next = Math.min(next, item._notBefore);
-      else if (connection?._open && !item._inFlight) this.#send(item, connection);
+      else if (connection?._open && !item._inFlight) this.#send(item, connection, earlier?._key);
+      // It has failed, or turned out to be late.
+      if (isOrdered && (item._isLate || !this.#items.has(item))) {
+        if (earlier) ahead.set(item._channel, earlier);
+        else ahead.delete(item._channel);
+      }
       if (item._inFlight) sent.set(item._channel, own + 1);
     }
     if (next < Infinity) this.#timer = setTimeout(() => this._flush(), next - now());
@@ -213,73 +232,77 @@ export class Queue {
     return used >= this.#limit;
   }
 
-  #send(item: Item, connection: Connection): void {
+  /** follows is the key of the message on its way that this one must not overtake. */
+  #send(item: Item, connection: Connection, follows: string | undefined): void {
     const limit = connection._welcome.maxMessageBytes;
     const bytes = sizeOf(item._json) + ENVELOPE_BYTES;
+    // The gateway would close the connection.
     if (bytes > limit) {
-      // The gateway would close the connection.
-      this.#fail(item, new StarlingError("too_large", `${bytes} bytes are over the limit of ${limit}`));
-      return;
+      return this.#fail(item, new StarlingError("too_large", `${bytes} bytes are over the limit of ${limit}`));
     }
     if (item._needs && !connection._welcome.features?.includes(item._needs)) {
-      this.#fail(item, new StarlingError("unsupported", `the gateway offers no ${item._needs}`));
-      return;
+      return this.#fail(item, new StarlingError("unsupported", `the gateway offers no ${item._needs}`));
     }
+    const { mayBeLate, wasPartial } = item._progress ?? {};
+    const ageMs = Math.abs(Date.now() - (item._sentAt ?? Date.now()));
+    const isOld = item._type === "publish" && ageMs > MAX_MS;
+    item._isLate = mayBeLate && (isOld || wasPartial) && item._isKept!();
+    // Gateways may have forgotten its key. Its timer has stood still, or it continues an earlier request.
+    if (isOld && !item._isLate) {
+      return this.#fail(item, new TimeoutError(mayBeLate ? "too_late" : "timeout", `not accepted within ${MAX_MS} ms`));
+    }
+    const more = JSON.stringify(item._isLate ? { ageMs } : { follows }).slice(1);
+    // Without room for `follows`, it waits for that answer.
+    if (!item._isLate && follows && bytes + sizeOf(more) > limit) return undefined;
     item._sentAt ??= Date.now();
-    if (item._type === "publish" && Date.now() - item._sentAt > MAX_MS) {
-      // Its timer has stood still, and gateways may have forgotten its key.
-      this.#fail(item, new TimeoutError("timeout", `not accepted within ${MAX_MS} ms`));
-      return;
-    }
     item._inFlight = connection;
     this.#inFlight++;
     connection
-      ._request(item._type, item._json)
-      .then(
-        (reply) => {
-          item._inFlight = false;
-          for (const throttle of [this.#throttle, this.#byChannel.get(item._channel)]) {
-            if (throttle) throttle._window += 0.1;
-          }
-          if (reply) this.#answer(item, reply);
-          else {
-            item._failure = undefined;
-            item._maybeDone = true;
-            this.#end(item);
-          }
-        },
-        (err: RefusedError) => {
-          item._inFlight = false;
-          const { _type: type } = item;
-          const until = now() + (err.retryAfterMs ?? DEFAULT_PAUSE_MS);
-          if (!err.temporary) {
-            const deletedEarlier = item._maybeDone && type === "delete" && err.code === "not_found";
-            if (deletedEarlier) this.#answer(item, { mid: item._slot });
-            else this.#fail(item, err);
-            return;
-          }
-          item._failure = err;
-          const isUnavailable = err.code === "unavailable";
-          item._maybeDone ||= isUnavailable && type === "delete";
-          if (isUnavailable && item._withoutAbout && /\babout\b/.test(err.message)) {
-            item._json = item._withoutAbout;
-            item._withoutAbout = undefined;
-          } else if (READS.test(type) || (isUnavailable && !/publish|update/.test(type))) {
-            item._notBefore = until; // publishes do not wait for the database
-          } else {
-            const isLocal = isUnavailable || /perChannel/.test(err.message);
-            const old = isLocal ? this.#byChannel.get(item._channel) : this.#throttle;
-            const throttle = { _pausedUntil: Math.max(old?._pausedUntil ?? 0, until), _window: 1 };
-            if (isLocal) this.#byChannel.set(item._channel, throttle);
-            else this.#throttle = throttle;
-          }
-          this.#end(item);
-        },
-      )
+      ._request(item._type, more === "}" ? item._json : `${item._json.slice(0, -1)},${more}`)
+      .then((reply) => this.#replied(item, reply), (err: RefusedError) => this.#refused(item, err))
       .then(() => {
         this.#inFlight--;
         this._flush();
       });
+    return undefined;
+  }
+
+  /** Without a reply, the connection has ended. */
+  #replied(item: Item, reply: unknown): void {
+    item._inFlight = false;
+    for (const throttle of [this.#throttle, this.#byChannel.get(item._channel)]) {
+      if (throttle) throttle._window += 0.1;
+    }
+    if (reply) return this.#answer(item, reply);
+    item._failure = undefined;
+    item._maybeDone = true;
+    return this.#end(item);
+  }
+
+  #refused(item: Item, err: RefusedError): void {
+    item._inFlight = false;
+    const { _type: type } = item;
+    if (!err.temporary) {
+      const deletedEarlier = item._maybeDone && type === "delete" && err.code === "not_found";
+      return deletedEarlier ? this.#answer(item, { mid: item._slot }) : this.#fail(item, err);
+    }
+    item._failure = err;
+    item._maybeDone ||= err.code === "unavailable" && type === "delete";
+    const until = now() + (err.retryAfterMs ?? DEFAULT_PAUSE_MS);
+    const scope = scopeOf(type, err);
+    if (err.reason === "rules_differ" && item._withoutAbout) {
+      item._json = item._withoutAbout;
+      item._withoutAbout = undefined;
+    } else if (scope === "request") {
+      // After `order`, it only waits for the message that it follows.
+      if (err.reason !== "order") item._notBefore = until;
+    } else {
+      const old = scope === "channel" ? this.#byChannel.get(item._channel) : this.#throttle;
+      const throttle = { _pausedUntil: Math.max(old?._pausedUntil ?? 0, until), _window: 1 };
+      if (scope === "channel") this.#byChannel.set(item._channel, throttle);
+      else this.#throttle = throttle;
+    }
+    return this.#end(item);
   }
 
   /** Ends a request that is not in flight, and not worth sending later. */

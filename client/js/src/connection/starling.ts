@@ -5,9 +5,14 @@ import { type Connection, isEvent } from "./connection.js";
 import { Connector, onWake } from "./connector.js";
 import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, StarlingError } from "../base/errors.js";
-import { type Author, Identity, KNOWN_MEMBER } from "./identity.js";
-import { Queue, type Request } from "./queue.js";
-import { addCounters } from "./released.js";
+import { setInFront } from "../base/front.js";
+import { Device } from "./device.js";
+import { type Author, Identity, KNOWN_MEMBER, type Verdict } from "./identity.js";
+import { attempt, resolve } from "../base/platform.js";
+import { Queue, READS, type Request } from "./queue.js";
+import { onReturn } from "./tabs.js";
+import { signedOut } from "./token.js";
+import { Watch } from "./watch.js";
 import type {
   ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions,
   SearchOptions, SearchPage, Status, Unread,
@@ -33,6 +38,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #wanted = new Map<Channel<any>, Author>();
   #connector: Connector;
   #queue: Queue;
+  #device: Device;
+  #watch: Watch;
+  #hasGetToken: boolean;
+  /** Whether the latest answer of getToken was that nobody is signed in. */
+  #isAbsent = false;
   #phase: "idle" | "on" | "failed" | "closed" = "idle";
   #error: StarlingError | null = null;
   #status!: Status;
@@ -45,10 +55,12 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    */
   constructor(url: string | URL, options: Options = {}) {
     super();
-    this.#identity = new Identity(options.getToken ? undefined : options.member);
-    addCounters(this, this.#identity);
+    this.#identity = new Identity(options);
+    this.#hasGetToken = Boolean(options.getToken);
     this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
     this.#connector = new Connector(`${url}`, options, this);
+    this.#device = new Device(attempt(() => resolve(`${url}`)) ?? "", options.storage);
+    this.#watch = new Watch(this.#identity, this.#connector, this.#device, this);
     this._changed();
   }
 
@@ -60,6 +72,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** Returns who is signed in. It is no getter, because stores would wrap the result in a Proxy. @internal */
   getIdentity(): Identity {
     return this.#identity;
+  }
+
+  /** Returns what this device keeps for the cluster's members. @internal */
+  getDevice(): Device {
+    return this.#device;
   }
 
   /** The member whom a gateway has welcomed, also while there is no connection, or "". @internal */
@@ -90,6 +107,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return Boolean(this.#features?.includes(feature));
   }
 
+  /**
+   * Says whether the app is in front. Message lists mark nothing as read while it is not, or its page is hidden.
+   * By default, and with undefined, a page is in front while its window has the focus.
+   */
+  setInFront(isInFront: boolean | undefined): void {
+    setInFront(this, isInFront);
+  }
+
   /** Returns the channel with this name, always the same object, without joining it. */
   channel<C extends object = E>(name: string): Channel<C> {
     let channel = this.#channels.get(name);
@@ -104,7 +129,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   connect(): void {
     const before = this.#phase;
     const hasMember = before === "on" || (before === "idle" && this.#connector._isResting);
-    if (hasMember) void this.#ask(true);
+    if (hasMember) void this.#watch._ask("sign-in");
     // `close` may still be waiting, with the connection of the previous member.
     else this.#connector._stop();
     if (before !== "on") {
@@ -115,9 +140,35 @@ export class Starling<E extends object = Record<string, any>, D extends object =
         this.#identity.forget("unknown");
         this.#forget(before === "failed");
       }
-      this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#pause());
+      // The question comes first, so that a new connection waits for it.
+      const ends = [
+        onReturn((isBack) => this.#watch._look(isBack)),
+        onWake((online) => this.#connector._check(online), () => this.#pause()),
+      ];
+      this.#stopWatching = () => {
+        for (const end of ends) end?.();
+        this.#watch._stop();
+      };
     }
     this.#connector._start();
+    if (!hasMember) this.#watch._begin();
+    // A disconnected client only learns of another tab's sign-out now. This call is for whoever has come since.
+    else if (this.#watch._look(false)) this.connect();
+  }
+
+  /** Changes the option `member` of a client with `getToken`. @internal */
+  expect(member: string | undefined): void {
+    const [identity, expected] = [this.#identity, member ? `${member}` : undefined];
+    // A member whom only the option has named goes with it, or the next one would get their work.
+    if (identity.member && (expected ? identity.member !== expected : !identity.subject)) this.#connector._dismiss();
+    identity.expected = expected;
+  }
+
+  /** Asks who is signed in, as when the user returns to the page. @internal */
+  recheck(): void {
+    if (this.#phase === "on") void this.#watch._ask("routine");
+    else this.connect();
+    this._changed();
   }
 
   /** The Back button may restore the page. Its edits and deletions must not undo then what later pages have done. */
@@ -125,15 +176,12 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const err = new StarlingError("dropped", "not accepted before the page was left");
     this.#queue._failWrites(err, ({ _type }) => _type === "edit" || _type === "delete");
     this.#connector._pause();
+    this.#watch._doubt();
   }
 
-  /** Asks getToken who is signed in, and then releases the work that has waited for that. */
-  async #ask(isSignIn: boolean): Promise<void> {
-    const answer = this.#connector._identify();
-    if (!answer) return;
-    const author = this.#identity.ask(isSignIn);
-    const hasFailed = !(await answer);
-    if (!this.#isPending(author) || this.#phase === "failed") return;
+  /** @internal */
+  _release(author: Author, hasFailed = false): void {
+    if (this.#phase === "failed") return;
     const joins = [...this.#wanted].filter(([, joiner]) => this.#isPending(joiner));
     this.#identity.settle(author, { hasFailed });
     for (const connection of this.#connector._usable) this.#subscribe(connection, joins);
@@ -146,17 +194,21 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return this.#identity.standingOf(author) === "pending";
   }
 
-  /** Returns the author of new work. An idle client connects for it, and one whose question has failed asks again. */
-  #begin(): Author {
+  /**
+   * Returns the author of new work. An idle client connects for it. One whose question has failed asks again, and
+   * so does one without a member before it writes.
+   */
+  #begin(isWrite = false): Author {
     const { state, isAsking } = this.#identity;
+    const mustAsk = state === "unsure" || (state === "nobody" && isWrite && this.#hasGetToken);
     if (this.#phase === "idle") this.connect();
-    else if (this.#phase === "on" && state === "unsure" && !isAsking) void this.#ask(false);
+    else if (this.#phase === "on" && mustAsk && !isAsking) void this.#watch._ask("work");
     return this.#identity.author;
   }
 
   /** Notes that a message was written which is published later. Returns the author of new work. @internal */
   written(author?: Author): Author {
-    const current = this.#begin();
+    const current = this.#begin(true);
     this.#connector._written(this.#isPending(author ?? current));
     return current;
   }
@@ -176,6 +228,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     if (this.#phase !== "closed") return;
     this.#connector._stop();
     this._changed();
+  }
+
+  /**
+   * Like `close`, but it also erases all that this device keeps for the member, and closes their clients in other
+   * tabs. End the user's session first.
+   */
+  signOut(): Promise<void> {
+    return this.#watch._signOut();
   }
 
   /**
@@ -228,7 +288,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** @internal */
   async _request(request: Request, payload: object): Promise<any> {
     if (this.#phase === "failed" || this.#phase === "closed") throw this.#error ?? new ClosedError("client is closed");
-    const sender = this.#begin();
+    const sender = this.#begin(!READS.test(request._type) && !request._once);
     const via = () => (this.#isPending(sender) ? undefined : request._via());
     const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
     const author = IS_PERSONAL.test(request._type) ? KNOWN_MEMBER : (request._progress?.author ?? sender);
@@ -269,7 +329,9 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** @internal */
   _welcomed(connection: Connection): void {
+    const isNamed = this.#identity.welcomed !== "" || Boolean(this.#identity.subject);
     this.#identity.welcomed = connection._welcome.memberId;
+    if (!isNamed) this.#watch._heard(this.member, this.#hasGetToken);
     this.#subscribe(connection, this.#wanted);
     this.#finishMove();
   }
@@ -283,12 +345,23 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   /** @internal */
-  _named(): void {
-    const err = new ClosedError("the token may be of another member");
-    this.#queue._failWrites(err, ({ _sender }) => this.#identity.standingOf(_sender!) === "doubtful");
-    // Waiting messages can be stored under their member now. The status itself has not changed.
-    for (const channel of this.#channels.values()) channel._emit("starling:status");
-    this._emit("starling:named");
+  _heard(verdict: Verdict, author: Author): void {
+    if (verdict === "outdated") return;
+    const { subject } = this.#identity;
+    const [wasAbsent, isAbsent] = [this.#isAbsent, verdict === "nobody"];
+    this.#isAbsent = isAbsent;
+    if (isAbsent || subject) this.#watch._heard(subject ?? "", isAbsent ? !wasAbsent : verdict !== "same");
+    if (isAbsent || verdict === "first") {
+      const err = new ClosedError(isAbsent ? "nobody is signed in" : "the token may be of another member");
+      this.#queue._failWrites(err, ({ _sender }) => this.#identity.standingOf(_sender!) === "doubtful");
+      this.#error = isAbsent ? signedOut() : null;
+      // What was written without a member is not the next one's.
+      if (wasAbsent && !isAbsent) this.#forget(false);
+      this._changed();
+      if (isAbsent && !wasAbsent) this._replaced(author);
+    }
+    // Any call may end a doubt, also one for a new connection.
+    if (this.#identity.endDoubt()) this._release(author);
   }
 
   /** Forgets the previous member. The joins of the next one stay as they are. */
@@ -301,7 +374,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
   #forget(tellAll: boolean): void {
-    for (const channel of this.#channels.values()) channel._emit("starling:reset", this.#phase === "on");
+    for (const channel of this.#channels.values()) channel._emit("starling:reset", this.#phase !== "closed");
     if (tellAll) this._emit("reset");
   }
 
@@ -351,6 +424,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     // At a sign-out, the backend may disconnect the member while `close` waits.
     if (wasClosed && err) return undefined;
     this.#phase = phase;
+    this.#isAbsent = false;
     this.#error = err;
     this.#connector._stopAsking();
     this.#stopWatching?.();
@@ -369,8 +443,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** @internal */
   _changed(): void {
     const { _current, _next, _retryAt, _welcome } = this.#connector;
+    const { state, member, isInDoubt } = this.#identity;
+    const isKnown = (member !== "" && !isInDoubt) || undefined;
     this.#status = {
       ..._welcome,
+      signedIn: this.#hasGetToken ? state !== "nobody" && isKnown : this.#phase !== "closed",
       phase: this.#phase !== "on" ? this.#phase : _current ? "online" : _next ? "connecting" : "waiting",
       moving: Boolean(_current && _next),
       rttMs: _current?._rttMs ?? null,

@@ -16,6 +16,9 @@ const INTERVAL_MS = 3_000;
 // one was the sign-in.
 const ADVANCE_MS = 4 * INTERVAL_MS;
 
+/** Stands for the answer that nobody is signed in. */
+const NOBODY = "";
+
 /** Learns how a token compares with the earlier ones, and in which author's time getToken was called. */
 type Heard = (verdict: Verdict, author: Author) => void;
 
@@ -59,7 +62,7 @@ export class Tokens {
 
   /** Returns the token to connect with, and renews it if it was refused or is about to expire. */
   async _current(): Promise<string | undefined> {
-    if (!this.#get || (this._token && (this.#left() ?? Infinity) > SOON_MS)) return this._token;
+    if (!this.#get || this.#isValid()) return this._token;
     return this._renew(this.#reason);
   }
 
@@ -71,6 +74,7 @@ export class Tokens {
     if (!this.#newest._call) this.#decisive = answer;
     await answer;
     this.#reason = "connect";
+    if (this.#newest._token === NOBODY) throw signedOut();
     return (this._token = this.#newest._token);
   }
 
@@ -85,7 +89,7 @@ export class Tokens {
   /** Asks who is signed in. Resolves to false if getToken has failed, or has returned an error's text. */
   _identify(): Promise<boolean> {
     this.#identified = this.#ask(this.#reason, true);
-    return this.#identified.then((token) => subjectOf(token) === this.#identity.subject, () => false);
+    return this.#identified.then((token) => subjectOf(token) === (this.#identity.subject ?? ""), () => false);
   }
 
   /** Notes that the answer to the latest `_identify` tells who has written a message. */
@@ -95,7 +99,7 @@ export class Tokens {
 
   /**
    * Calls getToken as soon as that is allowed, and with isLazy not in this task. Whoever asks until then
-   * shares the call. It keeps the token only if it is of another member.
+   * shares the call. It keeps the token only if it is of another member, or if there is no valid one.
    */
   #ask(reason: TokenRequest["reason"], isLazy?: boolean): Promise<string> {
     if (!this.#due || !isLazy) this.#dueReason = reason;
@@ -116,9 +120,9 @@ export class Tokens {
     const author = call === 1 ? this.#firstAuthor : this.#identity.author;
     const controller = new AbortController();
     let cancel: (() => void) | undefined;
-    let answer: string;
+    let answer: string | null;
     try {
-      answer = await new Promise<string>((resolve, reject) => {
+      answer = await new Promise<string | null>((resolve, reject) => {
         cancel = this.#later(TIMEOUT_MS, () => {
           reject(new Error(`no answer within ${TIMEOUT_MS} ms`));
           controller.abort();
@@ -126,7 +130,7 @@ export class Tokens {
         Promise.resolve(this.#get!({ reason: this.#dueReason, signal: controller.signal })).then(resolve, reject);
       });
       // Responses often end with a newline. Other text, such as an error page, is no token.
-      if (typeof answer !== "string" || !/^[\w!#$%&'*+.^`|~-]+\s*$/.test(answer)) {
+      if (answer !== null && (typeof answer !== "string" || !/^[\w!#$%&'*+.^`|~-]+\s*$/.test(answer))) {
         throw new TypeError("it must return the token as text, not JSON, HTML or nothing");
       }
     } catch (err) {
@@ -140,11 +144,13 @@ export class Tokens {
         // Its caller reports it.
       }
     }
+    const [{ expected }, named] = [this.#identity, subjectOf(answer ?? "")];
+    if (answer === null || (expected && named && named !== expected)) answer = NOBODY;
     if (call > this.#newest._call) this.#newest = { _call: call, _token: answer.trim() };
     const { _token: token } = this.#newest;
     if (this.#heard) {
-      const verdict = this.#identity.hear(author, subjectOf(token));
-      if (verdict === "other") this._token = token;
+      const verdict = this.#identity.hear(author, token === NOBODY ? null : subjectOf(token));
+      if (verdict === "other" || (verdict !== "outdated" && subjectOf(token) && !this.#isValid())) this._token = token;
       this.#heard(verdict, author);
     }
     return token;
@@ -184,6 +190,10 @@ export class Tokens {
     this.#timers.clear();
   }
 
+  #isValid(): boolean {
+    return Boolean(this._token) && (this.#left() ?? Infinity) > SOON_MS;
+  }
+
   /** Returns how long the token is valid, in milliseconds, or undefined if that is unknown. */
   #left(gatewayNow = Date.now() + this.#aheadMs): number | undefined {
     const end = Number(claim(this._token, "exp")) * 1000;
@@ -204,6 +214,8 @@ export class Tokens {
     return cancel;
   }
 }
+
+export const signedOut = (): TokenError => new TokenError("token", "the member is not signed in");
 
 /** Returns the member's id as gateways read it, or "" if the token is no JWT. */
 export const subjectOf = (token: string): string => `${claim(token, "sub") ?? ""}`;

@@ -5,7 +5,7 @@ import type { Channel } from "../channel/channel.js";
 import { ClosedError } from "../base/errors.js";
 import { now } from "../base/platform.js";
 import { shared } from "../base/shared.js";
-import { identityOf } from "../connection/released.js";
+import { sleep } from "../base/wait.js";
 import type { Starling } from "../connection/starling.js";
 import type { FileAddress } from "./types.js";
 
@@ -17,8 +17,6 @@ const MAX_IN_FLIGHT = 8;
 const MAX_UPLOADS = 3;
 // Gateways promise this much.
 const MIN_LIFETIME_MS = 15 * 60_000;
-
-export const sleep = (ms: number): Promise<void> => new Promise((resume) => setTimeout(resume, ms));
 
 export const signedOut = (): ClosedError => new ClosedError("the member who began this has signed out");
 
@@ -85,8 +83,8 @@ export function sessionOf(client: Pick<Starling, "on">): Session {
 export async function forMember<T>(
   client: Channel["client"], signal: AbortSignal | undefined, task: (session: Session) => Promise<T>,
 ): Promise<T> {
-  const { author } = identityOf(client);
-  const isPending = () => client.asking && identityOf(client).standingOf(author) === "pending";
+  const { author } = client.getIdentity();
+  const isPending = () => client.asking && client.getIdentity().standingOf(author) === "pending";
   if (!isPending() || signal?.aborted) return task(sessionOf(client));
   return new Promise((resolve, reject) => {
     const ends = [

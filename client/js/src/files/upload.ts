@@ -3,8 +3,10 @@
 import type { Channel } from "../channel/channel.js";
 import { RefusedError, StarlingError } from "../base/errors.js";
 import { now } from "../base/platform.js";
-import { forMember, type Lease, requestAddress, signedOut, sleep } from "./requests.js";
+import { removeLocation } from "./location.js";
+import { forMember, type Lease, requestAddress, signedOut } from "./requests.js";
 import { type Answer, transfer } from "../base/transfer.js";
+import { backoff, sleep } from "../base/wait.js";
 import type { FileAddress, FileInfo } from "./types.js";
 
 // As long as gateways wait by default.
@@ -23,9 +25,9 @@ const LIKELY_CAUSES = "check the network, and that proxies pass on /v1/files/ wi
 type Ticket = Lease<Pick<FileAddress, "url" | "expiresAt">>;
 
 /**
- * Uploads a file, and resolves to what a message lists in its payload's `files`. It needs no join. It rejects like
- * `publish`, also with `quota_exceeded`, with `unreachable` if the bytes do not get through, or with the signal's
- * reason.
+ * Uploads a file, and resolves to what a message lists in its payload's `files`. Photos and videos lose their location.
+ * It needs no join. It rejects like `publish`, also with `quota_exceeded`, with `unreachable` if the bytes do not get
+ * through, or with the signal's reason.
  */
 export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, options: {
   /** Default: that of the File. */
@@ -33,8 +35,10 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
   /** Gets a number from 0 to 1. It begins anew if the transfer is repeated. */
   onProgress?: (fraction: number) => void;
   signal?: AbortSignal;
+  /** Sends a photo or a video as it is, with the place where it was taken. Default: false. */
+  keepLocation?: boolean;
 } = {}): Promise<FileInfo> {
-  const { name = (blob as File).name, onProgress, signal } = options;
+  const { name = (blob as File).name, onProgress, signal, keepLocation } = options;
   const own = new AbortController();
   return forMember(channel.client, signal, (session) => new Promise((resolve, reject) => {
     const stop = () => {
@@ -47,12 +51,15 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
       own.abort();
     };
     if (signal?.aborted) return stop();
-    const payload = { name: (name || "file").replace(INVALID, " "), size: blob.size };
     signal?.addEventListener("abort", stop);
     session.onEnd.add(stop);
-    const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
     const report = (fraction: number) => own.signal.aborted || onProgress?.(fraction);
-    const run = () => upload(begin, blob, report, watchOutages(channel.client, own.signal), own.signal);
+    async function run(): Promise<FileInfo> {
+      const file = keepLocation || own.signal.aborted ? blob : (await removeLocation(blob)).file;
+      const payload = { name: (name || "file").replace(INVALID, " "), size: file.size };
+      const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
+      return upload(begin, file, report, watchOutages(channel.client, own.signal), own.signal);
+    }
     void session.upload(run).then(resolve, reject).then(finish);
   }));
 }
@@ -118,8 +125,7 @@ async function upload(
     // A repetition begins at the first byte, so after an outage, it need not beat the earlier attempts.
     if (outcome.next === "repeat" && (await afterOutage())) [furthest, failures] = [-1, 0];
     if (sent > furthest) [furthest, deadline, failures] = [sent, now() + RETRY_FOR_MS, Math.min(failures, 2)];
-    const backoff = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** failures++) * (0.5 + Math.random() / 2);
-    const waitMs = outcome.waitMs + backoff;
+    const waitMs = outcome.waitMs + backoff(failures++, FIRST_WAIT_MS, MAX_WAIT_MS, 0.5);
     if (outcome.next !== "repeat" || now() + waitMs > deadline || signal.aborted) throw outcome.error;
     // A file that was changed or deleted on the device fails like the network. This throws the real reason.
     await blob.slice(0, 1).arrayBuffer?.();

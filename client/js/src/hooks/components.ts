@@ -33,8 +33,8 @@ export interface UsedPresence {
 
 /** The status on a server, and in the first rendering in a browser, which must agree. */
 export const IDLE: Status = {
-  phase: "idle", moving: false, gateway: "", connId: "", memberId: "", maxMessageBytes: Infinity, rttMs: null,
-  retryAt: 0, error: null,
+  phase: "idle", signedIn: undefined, moving: false, gateway: "", connId: "", memberId: "",
+  maxMessageBytes: Infinity, rttMs: null, retryAt: 0, error: null,
 };
 
 /** A message list, an inbox, mentions, or memberships. */
@@ -59,13 +59,15 @@ export type ListAction = (typeof LIST_ACTIONS)[number];
 export const PAGED_ACTIONS = ["loadMore", "reload"] as const;
 export type PagedAction = (typeof PAGED_ACTIONS)[number];
 
-export type InboxActions = Pick<Inbox, "mute" | "hide">;
+export type InboxActions = Pick<Inbox, "mute" | "hide" | "markUnread">;
 
 /** Returns functions that also work before a component has its inbox, and after it is gone, as a menu soon is. */
 export function inboxActions<E extends object>(client: Starling<E>, inbox: () => Inbox<E> | undefined): InboxActions {
   return {
     mute: (name, muted = true) => inbox()?.mute(name, muted) ?? client.channel(name).updateMembership({ muted }),
     hide: (name, hidden = true) => inbox()?.hide(name, hidden) ?? client.channel(name).updateMembership({ hidden }),
+    markUnread: (name, markedUnread = true) =>
+      inbox()?.markUnread(name, markedUnread) ?? client.channel(name).updateMembership({ markedUnread }),
   };
 }
 

@@ -1,7 +1,6 @@
 // Keeps the values of `useUnread` and `useChannel` up to date.
 
 import type { Channel } from "../channel/channel.js";
-import { Forgotten } from "../list/forgotten.js";
 import { hold } from "./hold.js";
 import { remember } from "../list/item.js";
 import { insert, isBefore } from "../list/order.js";
@@ -107,10 +106,11 @@ export function followLatest(
   // The mids from before the last request that no page or event has confirmed since.
   let unconfirmed = new Set<string | undefined>();
   let request: object | undefined;
-  const forgotten = new Forgotten(channel);
+  // Whether the client may have missed so much that only what it loads again can stay.
+  let wasAway = true;
   const load = (gap?: Gap, hadLeft = false) => {
     const own = (request = {});
-    forgotten._loading(gap, hadLeft);
+    wasAway ||= hadLeft || (gap?.reason === "away" && !channel.wasBrieflyAway);
     unconfirmed = new Set([...[...unconfirmed].slice(-limit), ...all.map(({ mid }) => mid)]);
     changes.clear();
     const count = continued ? Math.min(MAX_PAGE, limit + all.length) : limit;
@@ -121,9 +121,10 @@ export function followLatest(
       const known = new Set(page.map(({ mid }) => mid));
       const others = all.filter(({ mid }) => !known.has(mid));
       for (const event of others) if (!unconfirmed.has(event.mid)) insert(page, event);
-      const keepUntil = forgotten._loaded(more ? undefined : messages[0]?.ts ?? Infinity);
+      // A channel without `keep` forgets its oldest events, or all at a restart. Those stay on the screen.
+      const keepUntil = more || wasAway || channel.isKept ? -Infinity : messages[0]?.ts ?? Infinity;
+      wasAway = false;
       const older = others.filter(({ mid, ts }) => unconfirmed.has(mid) && ts < keepUntil).map(abandon);
-      if (older.length > 0) forgotten._verify(() => request && load());
       for (const mid of known) unconfirmed.delete(mid);
       hasHistory = true;
       show([...older, ...page]);
@@ -149,7 +150,6 @@ export function followLatest(
     }),
     channel.on("starling:deleted", ({ mid }) => change(mid, { deleted: true })),
     channel.on("gap", (gap) => load(gap)),
-    forgotten._listen(),
     channel.client.on("reset", () => {
       if (channel.client.member) return; // Nobody else can sign in.
       [request, continued, wasLeft] = [undefined, false, true];

@@ -4,7 +4,6 @@ import type { Channel } from "../channel/channel.js";
 import { ClosedError } from "../base/errors.js";
 import { hasHolder, hold } from "./hold.js";
 import type { Author } from "../connection/identity.js";
-import { identityOf } from "../connection/released.js";
 import { type ListOptions, MessageList } from "../messages.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
@@ -55,7 +54,7 @@ function entrance<E extends object>(channel: Channel<E> | null, presence: Presen
  * that is of another member.
  */
 const authorOf = <E extends object>(channel: Channel<E> | null): Author | undefined => (
-  channel ? identityOf(channel.client).author : undefined);
+  channel ? channel.client.getIdentity().author : undefined);
 
 /** Holds a channel until a request has ended. */
 async function during<R>(enter: () => () => void, request: () => Promise<R>): Promise<R> {

@@ -1,15 +1,16 @@
-// An own message that no gateway has accepted yet, and its way through a reload and between tabs.
+// An own message that is not confirmed yet: its state, one attempt to publish it, and what is stored of it.
 
 import type { StarlingError } from "../base/errors.js";
 import type { Progress } from "../base/types.js";
+import type { Channel } from "../channel/channel.js";
 import { type Author, KNOWN_MEMBER } from "../connection/identity.js";
-import { isOld } from "./doubt.js";
 import { type Item, NONE, type Prepare } from "./item.js";
-import { type Failure, RELOADED, type Saved } from "./saved.js";
-import { expiredUntil, isFull, type Note, readNote, writeNote } from "./tabs.js";
+
+export type Failure = Pick<StarlingError, "name" | "code" | "message"> & { request?: string };
 
 export const TOO_LATE = { name: "StarlingError", code: "too_late", message: "the message may have been published" };
 export const TIMEOUT = { name: "TimeoutError", code: "timeout", message: "no gateway has answered" };
+export const RELOADED = { name: "TimeoutError", code: "timeout", message: "not accepted before its page ended" };
 export const CLOSED = { name: "ClosedError", code: "closed", message: "not accepted before the client was closed" };
 export const UNPREPARED = {
   name: "StarlingError",
@@ -17,35 +18,62 @@ export const UNPREPARED = {
   message: "prepare has not returned the payload",
 };
 
-// Nobody duplicates a tab this quickly after writing.
-const PROMPT_MS = 1_000;
-/** Stands for the id of a note that may have expired. */
-const EXPIRED = "expired";
+/** Gateways remember keys for two minutes. After that, only the database of a kept channel has them. */
+const RESEND_MS = 100_000;
+
+/** An attempt to publish that a gateway may have accepted. */
+export interface Tried {
+  /** The time of this device. */
+  at: number;
+  /** The latest time of the gateway before it, if that is known. */
+  since?: number;
+  /** Whether a reply had `partial`: see `Progress`. */
+  wasPartial?: boolean;
+  /** Whether nobody can tell any more if it was accepted. */
+  isTooLate?: boolean;
+}
+
+export interface Saved {
+  /** It has a mid if a gateway has accepted it, but the database may not have it. */
+  item: Item;
+  failure?: Failure;
+  /** See `ListOptions`. */
+  ordered: boolean;
+  /** Whether the queue will send it without a `retry`. */
+  isDue?: boolean;
+  /** When its author has last asked to send it, if that was a `retry`. */
+  retriedAt?: number;
+  tried?: Tried;
+  /** The mid in its payload, which is sent as a field if gateways accept that. */
+  about?: string;
+  /** The id of the tab in which it was written. */
+  tab?: string;
+  /** The id of the shelf of the client with which it was written. */
+  by?: string;
+}
 
 export interface Entry extends Omit<Saved, "failure"> {
-  ordered: boolean;
   /** It has the message's author, and the state of its latest request. */
   progress: Progress;
-  /** Whose it is, once its author is known. */
-  member?: string;
+  /** Whether its author is known to be the member. */
+  isProven?: boolean;
   /** Who was signed in when it was written or retried in this page. */
   sender?: Author;
   /** What it is waiting for, apart from its turn. */
-  step?: "prepare" | "publish" | "search";
+  step?: "prepare" | "publish";
   /** It stays until it has returned the payload. */
   prepare?: Prepare;
   /** Whether the outbox's `beforeSend` has seen it for the coming attempt. */
   isReviewed?: boolean;
-  reply?: Promise<{ mid: string }>;
-  /** The mid of an event that is probably this message, and has arrived before the reply. */
+  reply?: Promise<{ mid: string; partial?: boolean }>;
+  /** The mid of the event with its key, if that has arrived before the reply. */
   copy?: string;
-  /** Whether it could not be sent at once. */
-  hasWaited?: boolean;
-  /** The id of the latest note about it that this page has read or written. */
-  noteId?: string;
-  /** Whether `doubtWithoutNotes` has seen it, or the user has taken the risk of a second copy. */
-  isCleared?: boolean;
+  /** Whether the user takes the risk of a second copy, if the channel is not kept. */
+  isForced?: boolean;
 }
+
+export const isOld = (tried: Tried | undefined): boolean =>
+  tried !== undefined && !(Math.abs(Date.now() - tried.at) < RESEND_MS);
 
 export const errorOf = (failure: Failure, cause?: unknown): StarlingError =>
   Object.assign(new Error(), failure, cause && { cause });
@@ -53,62 +81,60 @@ export const errorOf = (failure: Failure, cause?: unknown): StarlingError =>
 /** Shows a message as on its way, or as failed. One that has failed is only due if its answer was lost. */
 export function mark(entry: Entry, error?: StarlingError, isDue = !error): void {
   const status = error ? "failed" : "sending";
-  if (entry.item.status !== status || entry.item.error !== error) entry.item = { ...entry.item, status, error };
+  if (entry.item.status !== status || entry.item.error !== error) {
+    const { unconfirmed: _, ...item } = entry.item;
+    entry.item = { ...item, status, error, ...(error && entry.tried && { unconfirmed: true }) } as Item;
+  }
   entry.isDue = isDue;
 }
 
-/** Returns a message as gateways have it. */
-export const published = ({ item, about }: Entry): Item => ({ ...item, about: item.about ?? about });
+/** After a failure, nobody knows whether the message was accepted, so each attempt has the same key. */
+export function publish(channel: Channel, entry: Entry, isOnce?: boolean): NonNullable<Entry["reply"]> {
+  const { item, about, progress, tried } = entry;
+  const { at: triedAt, wasPartial } = tried ?? {};
+  Object.assign(progress, { isInDoubt: Boolean(tried), mayBeLate: true, triedAt, wasPartial, isOnce });
+  // The elements may use an app's client of ed88f1f2, which can't tell when a repetition is too late.
+  if (tried && channel.isKept === undefined) return (entry.reply = Promise.reject(errorOf(TOO_LATE)));
+  entry.reply = channel.publish(item.type, item.payload, {
+    except: "none",
+    key: item.key,
+    about: item.about ?? about,
+    aboutIsOptional: !item.about && about !== undefined,
+    progress,
+  });
+  return entry.reply;
+}
 
 /** Returns what to store. With an obstacle, the message comes back as failed, as it does while it lacks its payload. */
-export function toSaved({ item, ordered, isDue, tried, about, prepare }: Entry, obstacle?: Failure): Saved {
+export function toSaved(entry: Entry, obstacle?: Failure): Saved {
+  const { item, ordered, isDue, retriedAt, tried, about, tab, by, prepare } = entry;
   const reason = prepare ? UNPREPARED : obstacle;
   const { error } = item as { error?: Failure };
   const failure = error
     ? { name: error.name, code: error.code, message: error.message, request: error.request }
     : reason;
-  return { item: { ...item, error: undefined }, failure, ordered, isDue: isDue && !reason, tried, about };
+  const state = { failure, ordered, isDue: isDue && !reason, retriedAt, tried, about, tab, by };
+  return { item: { ...item, error: undefined }, ...state };
 }
 
-export function fromSaved({ item, failure, ordered = false, isDue, tried, about }: Saved, member: string): Entry {
-  // Earlier releases did not note the attempts of a plain message, whose time runs from when it was written.
-  if (!ordered) tried = failure?.name === "RefusedError" ? undefined : { ...tried, at: item.ts };
-  if (!ordered && isOld(tried)) failure ??= RELOADED;
-  const progress = { author: KNOWN_MEMBER, isInDoubt: Boolean(tried) };
-  const entry = { item: { ...item, related: NONE }, ordered, tried, about, member, progress, hasWaited: true };
+export function fromSaved({ item, failure, ordered, isDue, retriedAt, tried, about, tab, by }: Saved): Entry {
+  const entry: Entry = {
+    item,
+    ordered,
+    retriedAt,
+    tried,
+    about,
+    tab,
+    by,
+    isProven: true,
+    progress: { author: KNOWN_MEMBER },
+  };
+  if (item.mid) return { ...entry, isDue: true };
+  // The time of a plain message runs from when it was written.
+  if (!ordered) entry.tried = failure?.name === "RefusedError" ? undefined : { ...tried, at: item.ts };
+  if (!ordered && isOld(entry.tried)) failure ??= RELOADED;
+  entry.item = { ...item, related: NONE };
+  entry.progress.isInDoubt = Boolean(entry.tried);
   mark(entry, failure && errorOf(failure), ordered ? Boolean(isDue) : !failure);
   return entry;
-}
-
-/** Most messages are accepted at once. They need no note, because any copy of them has `tried`. */
-const mayBeCopied = ({ hasWaited, item }: Entry) => hasWaited || Date.now() - item.ts > PROMPT_MS;
-
-/** Tells other tabs about an attempt, or that the message is accepted or taken back. */
-export function tellTabs(entry: Entry, deed: Pick<Note, "tried" | "mid">): void {
-  if (mayBeCopied(entry)) entry.noteId = writeNote(entry.item.key, deed);
-}
-
-/** Takes over the attempts of other tabs. Returns a note if one of them has finished the message. */
-export function askTabs(entry: Entry): Note | undefined {
-  if (!mayBeCopied(entry)) return undefined;
-  const note = readNote(entry.item.key);
-  if (note && !note.tried) return note;
-  if (note && note.id !== entry.noteId) {
-    entry.noteId = note.id;
-    entry.tried = note.tried;
-    entry.progress.isInDoubt = true;
-  } else if (!note && !entry.step && entry.noteId !== EXPIRED && entry.item.ts <= expiredUntil()) {
-    // Another tab may have sent it long ago, so only the user repeats it.
-    entry.noteId = EXPIRED;
-    if (entry.isDue) mark(entry, errorOf(TIMEOUT));
-  }
-  return undefined;
-}
-
-/** If no tab can write notes, another one may have sent an old message. Then it counts as tried, and is searched. */
-export function doubtWithoutNotes(entry: Entry): void {
-  const tried = { at: entry.item.ts };
-  if (entry.tried || entry.isCleared || !isOld(tried)) return;
-  entry.isCleared = true;
-  if (isFull()) entry.tried = tried;
 }

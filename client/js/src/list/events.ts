@@ -1,13 +1,11 @@
 // The events of a list that gateways have accepted: in the order of the history, and with their changes.
 
 import type { Channel } from "../channel/channel.js";
-import { apply, type Change, isSame, type Item, NONE, remember } from "./item.js";
+import { apply, type Change, isSame, type Item, memberOf, NONE, remember } from "./item.js";
 import { insert, merge } from "./order.js";
 import { abandon } from "../channel/pieces.js";
-import { randomId } from "../base/platform.js";
 import { Related } from "./related.js";
 import type { Published } from "../base/types.js";
-import { memberOf } from "./doubt.js";
 
 // How many mids of dropped items stay unconfirmed.
 const MAX_DROPPED = 10_000;
@@ -21,7 +19,7 @@ export interface Selection {
 }
 
 type Kind = Pick<Item, "about" | "type">;
-type Fields = Pick<Published, "type" | "ts"> & Partial<Published>;
+type Fields = Pick<Published, "mid" | "type" | "ts"> & Partial<Published>;
 
 export class Events {
   /** The messages, without the events about them. */
@@ -42,6 +40,7 @@ export class Events {
   readonly _isCounted: boolean;
   readonly _thread: string | undefined;
   #channel: Channel;
+  #keyOf: (mid: string | undefined) => string | undefined;
   #types: ReadonlySet<string> | undefined;
   #about: ReadonlyMap<string, string | undefined>;
   /** The rows by mid. */
@@ -49,8 +48,13 @@ export class Events {
   /** Changes of events that are not loaded, by mid. They may arrive before their event. */
   #changes = new Map<string, Change>();
 
-  constructor(channel: Channel, { types, about = {}, related, thread }: Selection) {
+  /** keyOf returns the key under which an own message was shown before it had its mid. */
+  constructor(
+    channel: Channel, { types, about = {}, related, thread }: Selection,
+    keyOf: (mid: string | undefined) => string | undefined,
+  ) {
     this.#channel = channel;
+    this.#keyOf = keyOf;
     this.#types = types && new Set(types);
     this.#about = new Map(Object.entries(about));
     this._isCounted = related !== undefined;
@@ -74,7 +78,8 @@ export class Events {
   }
 
   _isOwn(from: string | undefined): boolean {
-    return from !== undefined && from === memberOf(this.#channel);
+    // Messages from a cache are shown before a gateway has welcomed the member.
+    return Boolean(from) && from === (memberOf(this.#channel) || this.#channel.client.getIdentity().member);
   }
 
   _isWatched(mid: string | undefined): boolean {
@@ -92,13 +97,14 @@ export class Events {
     return row ? this._rows.lastIndexOf(row) : -1;
   }
 
-  /** Returns an event as an item, and confirms it. A mid is missing only if the gateway is older than all releases. */
-  _item({ mid = randomId(), type, from, info, payload, ts, rev = 0, deleted = false, about, opened }: Fields): Item {
+  /** Returns an event as an item, and confirms it. */
+  _item({ mid, type, from, info, payload, ts, rev = 0, deleted = false, about, opened }: Fields): Item {
     const known = this._get(mid);
     const own = this._isOwn(from);
     if (own) this._info = info ?? this._info;
+    const key = known?.key ?? (own ? this.#keyOf(mid) : undefined) ?? mid;
     const item = {
-      key: known?.key ?? mid, mid, type, from, own, info, ts, rev, status: "sent", error: undefined,
+      key, mid, type, from, own, info, ts, rev, status: "sent", error: undefined,
       related: NONE, deleted, payload, ...(about && { about }), ...(opened === false && { opened }),
     } as Item;
     const trusted = this._unconfirmed.delete(mid) ? undefined : known;
@@ -171,6 +177,15 @@ export class Events {
     return confirmed.length;
   }
 
+  /** Fills an empty list with the messages from a cache. They are unconfirmed. */
+  _restore(messages: readonly Published[]): void {
+    const toItem = (event: Published) => this._item(event);
+    this.#setRows(messages.filter((event) => this._isListed(event)).map(toItem));
+    if (this._isCounted) this._related._replace(messages, toItem, new Set());
+    else for (const event of messages.flatMap(({ related = [] }) => related)) this._related._set(toItem(event));
+    for (const { mid } of [...this._rows, ...this._related._all]) this._unconfirmed.add(mid);
+  }
+
   /** Makes everything unconfirmed, before it is loaded again. */
   _distrust(): void {
     const dropped = [...this._unconfirmed].slice(-MAX_DROPPED);
@@ -179,10 +194,10 @@ export class Events {
   }
 
   /**
-   * Drops what is still unconfirmed, except the messages up to a time, with their related events. Returns whether
-   * any of those stay. isRepeated is asked about each own event, and says whether the client is still sending it.
+   * Drops what is still unconfirmed, except the messages up to a time, with their related events. isRepeated is
+   * asked about each own event, and says whether the client is still sending it.
    */
-  _dropUnconfirmed(keepUntil: number, isRepeated: (item: Item) => boolean): boolean {
+  _dropUnconfirmed(keepUntil: number, isRepeated: (item: Item) => boolean): void {
     const kept = new Set<string | undefined>();
     const settle = (item: Item, mayStay: boolean) => {
       const isLost = item.own && isRepeated(item);
@@ -199,7 +214,6 @@ export class Events {
       const mayStay = kept.has(this._aboutOf(event)) && (this._isCounted || event.ts < keepUntil);
       if (!settle(event, mayStay)) this._related._delete(event.mid);
     }
-    return kept.size > 0;
   }
 
   /** Drops the oldest rows, but not all. */

@@ -1,6 +1,8 @@
 // The items of a message list.
 
 import type { StarlingError } from "../base/errors.js";
+import type { Quoted } from "../base/types.js";
+import type { Channel } from "../channel/channel.js";
 
 /** A message in a list. Items never change: a message that changes gets a new one. */
 export type Item<P = any, T extends string = string> = {
@@ -22,6 +24,8 @@ export type Item<P = any, T extends string = string> = {
   /** `sending`: also while an edit or a deletion is on its way; `failed`: see `error`. */
   readonly status: "sent" | "sending" | "failed";
   readonly error: StarlingError | undefined;
+  /** Whether it may have been published although it has failed. Then say "not confirmed", and not "not sent". */
+  readonly unconfirmed?: boolean;
   /** The mid of the message that it is about, if it was published with `about`. */
   readonly about?: string;
   /** False if a message of the type `turn` was published, which members can do, instead of opened. */
@@ -30,6 +34,8 @@ export type Item<P = any, T extends string = string> = {
   readonly related: readonly Item[];
   /** Their number by type, including those that are not in `related`. Undefined if there are none. */
   readonly counts?: Readonly<Record<string, number>>;
+  /** The message that the payload's `quote` names, if the channel offers `quotes`. Undefined while it is loaded. */
+  readonly quoted?: Quoted;
 } & ({ readonly deleted: false; readonly payload: P } | { readonly deleted: true; readonly payload: null });
 
 /** An item of any type in E. Checking its `type` narrows its `payload`. */
@@ -39,6 +45,9 @@ export type ItemOf<E extends object> = [keyof E & string] extends [never]
 
 /** The `related` of an item without any. */
 export const NONE: readonly Item[] = [];
+
+/** Returns this member's id, also while there is no connection, or "" if it is not known. */
+export const memberOf = ({ client }: Channel): string => client.member ?? client.status.memberId;
 
 /** An edit or a deletion. */
 export type Change = Partial<Pick<Item, "rev" | "payload" | "deleted">>;

@@ -4,11 +4,9 @@ import type { Channel } from "../channel/channel.js";
 import { Emitter } from "../base/emitter.js";
 import { type Item, NONE, type Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
-import { identityOf } from "../connection/released.js";
-import { channelsOf, hideOthers, upgrade } from "./saved.js";
+import { channelsOf } from "./saved.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
-import { onOtherTab } from "./tabs.js";
 import { queuesOf, Unsent } from "./unsent.js";
 
 /** A message of a list with the option `ordered`, and the name of its channel. */
@@ -25,6 +23,7 @@ export interface OutboxEvents {
 export class Outbox extends Emitter<OutboxEvents> {
   #client: Starling;
   #member = "";
+  #wasOnline = false;
   #items: readonly OutboxItem[] = [];
   /** What `#items` was made of. */
   #sources: readonly Item[] = [];
@@ -33,23 +32,15 @@ export class Outbox extends Emitter<OutboxEvents> {
   constructor(client: Starling) {
     super();
     this.#client = client;
-    upgrade();
-    const { all, listeners } = queuesOf(client);
-    listeners.add((channel, news) => {
+    const queues = queuesOf(client);
+    queues.resume = () => void this.#resume();
+    queues.listeners.add((channel, news) => {
       this.#update();
       if (news.kind === "sent" && news.message.ordered) this._emit("sent", { ...news.item, channel });
     });
     client.on("status", () => this.#identify());
     client.on("starling:named", () => this.#identify());
     client.on("reset", () => this.#setMember(""));
-    // The Back button can restore a page whose messages a later one has sent.
-    // Other members' messages stay stored, because one of them may be signed in now.
-    if (typeof document !== "undefined") globalThis.addEventListener?.("pageshow", ({ persisted }) => {
-      if (!persisted) return;
-      for (const queue of all.values()) queue.reread();
-      this.#resume();
-    });
-    onOtherTab(() => all.forEach((queue) => queue.advanceSoon()));
     this.#identify();
   }
 
@@ -95,15 +86,13 @@ export class Outbox extends Emitter<OutboxEvents> {
   }
 
   #identify(): void {
-    const isClosed = this.#client.status.phase === "closed";
-    // A client of 86969ebb forgets its token when it gives up.
-    const member = isClosed ? "" : identityOf(this.#client).member || this.#member;
-    if (isClosed) hideOthers("");
-    if (member === this.#member) return;
-    this.#member = member;
-    if (member) hideOthers(member);
-    this.#resume();
-    this.#setMember(member);
+    const { phase } = this.#client.status;
+    const member = phase === "closed" ? "" : this.#client.getIdentity().member;
+    const isBack = phase === "online" && !this.#wasOnline;
+    this.#wasOnline = phase === "online";
+    if (member === this.#member && !isBack) return;
+    if (member !== this.#member) this.#setMember(member);
+    void this.#resume();
   }
 
   #setMember(member: string): void {
@@ -111,9 +100,11 @@ export class Outbox extends Emitter<OutboxEvents> {
     this._emit("change");
   }
 
-  #resume(): void {
+  async #resume(): Promise<void> {
     if (!this.#member) return;
-    for (const name of channelsOf(this.#member)) Unsent.of(this.#client.channel(name) as Channel).resume();
+    // Those that the storage has not taken are still in their queues.
+    const names = [...await channelsOf(this.#client, this.#member), ...queuesOf(this.#client).all.keys()];
+    for (const name of names) Unsent.of(this.#client.channel(name) as Channel).advanceSoon();
   }
 
   #update(): void {
@@ -127,9 +118,9 @@ export class Outbox extends Emitter<OutboxEvents> {
 }
 
 /**
- * Returns the client's outbox, always the same object. From the first call on, the ordered messages from before
- * a reload are sent as soon as the client has their author.
+ * Returns the client's outbox, always the same object. From the first call on, the ordered messages of
+ * earlier pages are sent as soon as the client has their author.
  */
 export function outboxOf<E extends object>(client: Starling<E>): Outbox {
-  return shared(client, "outbox.2", () => new Outbox(client as unknown as Starling));
+  return shared(client, "outbox.3", () => new Outbox(client as unknown as Starling));
 }

@@ -3,8 +3,8 @@
 import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Events } from "./events.js";
-import { Forgotten } from "./forgotten.js";
 import type { Item } from "./item.js";
+import { loadPage } from "./load.js";
 import type { Gap, HistoryOptions, Page, Published } from "../base/types.js";
 
 // Older messages are dropped when there are this many pages.
@@ -63,8 +63,10 @@ export class Pages {
   /** The mids of messages from partial pages, whose related events may be incomplete. */
   #partial = new Set<string | undefined>();
   #partialTimer: ReturnType<typeof setTimeout> | undefined;
-  #forgotten: Forgotten;
-  #stopListening: () => void;
+  /** Whether the client may have missed so much that only what it loads again can stay. */
+  #wasAway = true;
+  /** Whether it shows messages from a cache, and no request has been answered since. */
+  #isCached = false;
   #isClosed = false;
 
   constructor(
@@ -76,8 +78,6 @@ export class Pages {
     this.#limit = limit;
     this.#around = this._newest = around;
     this.#query = { limit, deleted: true, related, about: events._thread };
-    this.#forgotten = new Forgotten(channel);
-    this.#stopListening = this.#forgotten._listen();
   }
 
   get _isLoading(): boolean {
@@ -93,8 +93,31 @@ export class Pages {
 
   /** Loads the latest messages, or those around one: at first, after a gap, and after joining anew. */
   _load(gap?: Gap): void {
-    this.#forgotten._loading(gap, this._stale);
-    this._lastLoad = this.#reload(gap, this.#events._rows[0]);
+    this.#wasAway ||= this._stale || (gap?.reason === "away" && !this.#channel.wasBrieflyAway);
+    // Messages from a cache may be weeks old, so they only stay for a reader who has scrolled up.
+    this._lastLoad = this.#reload(gap, this.#isCached && !this._keepUntil ? undefined : this.#events._rows[0]);
+  }
+
+  /** The latest page, unless the list does not know that now. */
+  get _latestPage(): readonly Item[] | undefined {
+    const events = this.#events;
+    if (!this._isSettled || this._newest || events._changing.size > 0) return undefined;
+    return events._hasHistory ? events._show([], () => false).slice(-this.#limit) : [];
+  }
+
+  /** Shows messages from a cache until the first page arrives. */
+  _restore(messages: readonly Published[]): void {
+    const events = this.#events;
+    if (!this._stale || this._newest || events._rows.length + events._related._all.length > 0) return;
+    this.#isCached = true;
+    events._restore(messages.slice(-this.#limit));
+    this.#list._changed();
+  }
+
+  /** The member may not read the channel, so they don't see the messages from a cache either. */
+  _refused(): void {
+    if (this.#isCached) this.#events._dropUnconfirmed(-Infinity, () => false);
+    this.#isCached = false;
   }
 
   _jumpToLatest(): void {
@@ -131,6 +154,7 @@ export class Pages {
     this._newest = this.#around;
     this._more = false;
     this._stale = true;
+    this.#isCached = false;
     this._keepUntil = 0;
   }
 
@@ -138,7 +162,6 @@ export class Pages {
     this.#isClosed = true;
     this._latest = undefined;
     clearTimeout(this.#partialTimer);
-    this.#stopListening();
   }
 
   /** Replaces all messages. It loads back to first, if that is given, so that the reader keeps their place. */
@@ -162,7 +185,8 @@ export class Pages {
       }
       // Without history, there are only new messages. If the client is closed, the next join tries again.
       this._stale = nameOf(err) !== "RefusedError";
-      this.#events._unconfirmed.clear();
+      if (!this._stale) this._refused();
+      if (!this.#isCached) this.#events._unconfirmed.clear();
       if (gap && !this._stale) this.#list._missed(gap);
     }
     if (request !== this._latest) return undefined;
@@ -183,7 +207,7 @@ export class Pages {
     let beginning: number | undefined = Infinity;
     for (let before: string | undefined, loaded = 0; ;) {
       const relatedBefore = new Set(events._related._all);
-      let reply = await this.#channel.history({ ...this.#query, limit, ...(before ? { before } : { around }) })
+      let reply = await loadPage(this.#channel, { ...this.#query, limit, ...(before ? { before } : { around }) })
         .catch((err: StarlingError): Page => {
           // The pages so far have shown that the channel has history.
           if (!before || err.name !== "RefusedError") throw err;
@@ -198,7 +222,7 @@ export class Pages {
       const older = first ? messages.filter(({ ts }) => ts < first.ts).length : 0;
       const start = before ? older : Math.min(older, Math.max(0, messages.length - this.#limit));
       const taken = messages.slice(start);
-      this._stale = false;
+      this._stale = this.#isCached = false;
       events._hasHistory = true;
       this._more = start > 0 || (more && (messages.length > 0 || !before));
       const page = this.#page({ ...reply, messages: taken }, relatedBefore);
@@ -223,12 +247,11 @@ export class Pages {
     return this._more ? undefined : beginning;
   }
 
-  #dropUnconfirmed(beginning: number | undefined): void {
-    const keepUntil = this.#forgotten._loaded(beginning);
-    if (!this.#events._dropUnconfirmed(keepUntil, (item) => this.#list._lost(item))) return;
-    this.#forgotten._verify(() => {
-      if (!this._stale && !this.#isClosed) this._load();
-    });
+  /** A channel without `keep` forgets its oldest messages, or all at a restart. Those stay on the screen. */
+  #dropUnconfirmed(beginning = -Infinity): void {
+    const keepUntil = this.#wasAway || this.#channel.isKept ? -Infinity : beginning;
+    this.#wasAway = false;
+    this.#events._dropUnconfirmed(keepUntil, (item) => this.#list._lost(item));
   }
 
   /** Notes where a page ends. After the last one, the list follows the channel. */
@@ -269,7 +292,7 @@ export class Pages {
     if (!around) return;
     const version = events._related._version;
     try {
-      const page = await this.#channel.history({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
+      const page = await loadPage(this.#channel, { ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
       // If related events have changed in the meantime, the page may be outdated.
       if (!page.partial && version === events._related._version && !this._latest) {
         this.#partial.delete(around); // ends the retries even if the page lists it under another mid
@@ -303,7 +326,7 @@ export class Pages {
     for (let page: Item[] = []; page.length === 0 && this._more;) {
       const [before, lastLoad] = [this.#oldest, this._lastLoad];
       const relatedBefore = new Set(this.#events._related._all);
-      const reply = this._latest ? undefined : await this.#channel.history({ ...this.#query, before });
+      const reply = this._latest ? undefined : await loadPage(this.#channel, { ...this.#query, before });
       while (this._latest) await this._lastLoad;
       // In the meantime, the list may have started anew.
       if ((reply && before !== this.#oldest) || this.#isClosed) return;
@@ -321,7 +344,7 @@ export class Pages {
     for (let page: Item[] = []; page.length === 0 && this._newest;) {
       const [afterMid, lastLoad] = [this._newest, this._lastLoad];
       const relatedBefore = new Set(this.#events._related._all);
-      const reply = await this.#channel.history({ ...this.#query, afterMid });
+      const reply = await loadPage(this.#channel, { ...this.#query, afterMid });
       if (afterMid !== this._newest || this._latest) return;
       if (lastLoad !== this._lastLoad) continue; // the page may be from before a gap
       page = this.#page(reply, relatedBefore);

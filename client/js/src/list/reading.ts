@@ -2,6 +2,8 @@
 // messages begin.
 
 import type { Channel } from "../channel/channel.js";
+import { isHidden } from "../base/front.js";
+import type { Unread } from "../base/types.js";
 import { remember } from "./item.js";
 import { gatewayOf, type Placed } from "./order.js";
 
@@ -11,25 +13,14 @@ const GLANCE_MS = 1_000;
 // Gateways count up to this many unread messages.
 const MAX_COUNT = 100;
 
-export const isHidden = () => typeof document !== "undefined" && document.hidden;
-
-/** Calls changed when the page is hidden or shown. Returns a function that stops it. */
-export function onVisibility(changed: () => void): () => void {
-  globalThis.addEventListener?.("visibilitychange", changed);
-  return () => globalThis.removeEventListener?.("visibilitychange", changed);
-}
-
 /** Where the unread messages begin. When that moves, there is a new object. */
 export interface Mark {
   /** The event before them, or "" if there is none. */
   _until: string;
-  /** If the member has never read the channel: how many messages a gateway has counted, and at what time. */
+  /** If the member has never read the channel: how many messages a gateway has counted. */
   readonly _count?: number;
-  readonly _countedAt?: number;
   /** The mid of the first unread message, once that is known. */
   _first?: string;
-  /** Whether a gateway was asked for it. */
-  _isSought?: boolean;
 }
 
 export class Reading {
@@ -68,21 +59,26 @@ export class Reading {
     return mark;
   }
 
-  /** Loads what the member has read, on any device. A mark stays unless newer messages were read or are unread. */
-  async _load(): Promise<void> {
-    const { name, client } = this.#channel;
+  /**
+   * Loads what the member has read, on any device. A mark stays unless newer messages were read or are unread.
+   * types are those that the list shows.
+   */
+  async _load(types: readonly string[] | undefined): Promise<void> {
+    const { name } = this.#channel;
     try {
       const [mark, reported] = [this.#mark, this.#reported];
-      const { read, unread } = await client.unread([name]);
+      const request = { channel: undefined, channels: [name], first: true, types };
+      const { read, unread, first } = await this.#channel.request<Unread>("unread", request);
       const [until, count] = [read[name], unread?.[name]];
       if (until === undefined) {
         if (!count || reported.length > 0) return;
         const _count = count < MAX_COUNT ? count : Infinity;
-        this.#newcomer = { _until: "", _count, _countedAt: client.answeredAt };
+        this.#newcomer = { _until: "", _count, _first: first };
       } else {
         const isKnown = [...reported, ...this.#reported].includes(until) && (this.#isUnread || !count);
         if (this.#mark && (this.#mark !== mark || isKnown)) return;
         this.#move(until);
+        this.#mark!._first ??= first;
       }
       this.#changed();
     } catch {
@@ -99,7 +95,6 @@ export class Reading {
   _reset(isGap: boolean): void {
     this.#newest = [];
     this.#mustRepeat ||= isGap;
-    if (this.#mark) this.#mark._isSought = false;
   }
 
   /** Notes an event of somebody else, and returns whether it is one of the latest. */
@@ -117,22 +112,15 @@ export class Reading {
   }
 
   /** A message of somebody else has arrived after previous. */
-  _arrived(previous: string): void {
+  _arrived(mid: string | undefined, previous: string): void {
     if (this.#isUnread) return;
     this.#isUnread = true;
     const show = () => {
-      this.#mark = { _until: previous };
+      this.#mark = { _until: previous, _first: mid };
       this.#changed();
     };
     if (isHidden()) show();
     else this.#glance = setTimeout(show, GLANCE_MS);
-  }
-
-  /** A message that is not loaded was deleted. */
-  _deleted(mid: string): void {
-    if (this.#mark?._first !== mid) return;
-    this.#mark = { _until: mid };
-    this.#changed();
   }
 
   /**

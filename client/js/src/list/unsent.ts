@@ -1,45 +1,40 @@
-// The queue of a channel's own messages that no gateway has accepted yet. They outlive a message list, and in
-// browsers a reload.
+// The queue of a channel's own messages, which are repeated until they are confirmed. They outlive a message list,
+// and their page: see saved.ts.
 //
-// The connection gives up on a request after 100 seconds, because gateways then no longer recognize a
-// repetition. A plain message goes there at once, and fails then. An ordered one waits here until the channel
-// is joined and the earlier ones have an answer, so at most one in each room or thread can be in doubt.
+// The connection gives up on a request after 100 seconds. A plain message goes there at once, and fails then. An
+// ordered one waits here until the channel is joined and the earlier ones have an answer, and then starts anew.
 
 import type { StarlingError } from "../base/errors.js";
-import { randomId } from "../base/platform.js";
 import { shared } from "../base/shared.js";
-import type { Published } from "../base/types.js";
+import type { Page, Published } from "../base/types.js";
 import type { Channel } from "../channel/channel.js";
 import { type Author, KNOWN_MEMBER, type Standing } from "../connection/identity.js";
-import { identityOf } from "../connection/released.js";
 import { borrow, isStopped } from "../hooks/hold.js";
-import { findWithdrawn, hasSameContent, isOld, mayBe, memberOf, search, SKEW_MS } from "./doubt.js";
 import {
-  askTabs,
   CLOSED,
-  doubtWithoutNotes,
   type Entry,
   errorOf,
-  fromSaved,
+  isOld,
   mark,
-  published,
-  tellTabs,
+  publish,
+  RELOADED,
+  type Saved,
   TIMEOUT,
-  TOO_LATE,
   toSaved,
   UNPREPARED,
 } from "./entry.js";
-import { type Item, type Prepare, remember } from "./item.js";
-import { RELOADED, Shelf } from "./saved.js";
-import { sweepNotes } from "./tabs.js";
+import { type Item, memberOf, type Prepare, remember } from "./item.js";
+import { Repeater } from "./partial.js";
+import { BEAT_MS, isEarlier, isLeft, onOtherPages, Shelf, tabId } from "./saved.js";
+import { eventsIn, Withdrawn } from "./withdrawn.js";
 
-// The last repetition of an ordered message ends this long after its first attempt.
-const LAST_MS = 110_000;
+/** An older message may no longer be what its author wants to say, so it waits for a `retry`. */
+const DUE_MS = 24 * 60 * 60_000;
 
 /** What lists and the outbox see of a message. Its fields change. */
 export type Message = Readonly<Pick<Entry, "item" | "ordered" | "copy">>;
 
-/** A gateway has accepted a message, which is now item. isFound: the reply was lost, but the channel has its event. */
+/** A gateway has accepted a message, which is now item. isFound: only its event can tell its place. */
 export type Sent = { kind: "sent"; message: Message; item: Item; isFound: boolean };
 
 /** What has happened to a message. Without a kind, any of them may have changed. */
@@ -47,54 +42,83 @@ export type News = { kind?: undefined } | { kind: "written" | "publishing"; mess
 
 /** Returns what the queues of a client share. */
 export const queuesOf = (client: Channel["client"]) =>
-  shared(client, "queues.2", () => ({
-    all: new Map<string, Unsent>(),
-    listeners: new Set<(channel: string, news: News) => void>(),
-    /** The outbox's `beforeSend`. */
-    review: undefined as ((channel: string, item: Item) => Prepare | undefined) | undefined,
-    /** When expired notes were last removed. */
-    sweptAt: 0,
-  }));
+  shared(client, "queues.3", () => {
+    const queues = {
+      all: new Map<string, Unsent>(),
+      listeners: new Set<(channel: string, news: News) => void>(),
+      /** The outbox's `beforeSend`. */
+      review: undefined as ((channel: string, item: Item) => Prepare | undefined) | undefined,
+      /** Finds the channels with stored messages. Only a client with an outbox takes over ordered ones. */
+      resume: undefined as (() => void) | undefined,
+    };
+    onOtherPages((isOwnTurn) => {
+      for (const queue of queues.all.values()) if (isOwnTurn || !queue.isEmpty) queue.advanceSoon();
+      if (isOwnTurn) queues.resume?.();
+    });
+    return queues;
+  });
 
 export class Unsent {
   #channel: Channel;
-  /** In the order in which they were written. */
+  /** In the order in which they were written. Those with a mid are sent, but the database may not have them. */
   #entries = new Set<Entry>();
   #shelf: Shelf;
   /** The keys under which lists show the latest accepted messages, by mid. */
   #accepted = new Map<string | undefined, string>();
   /** Exists while ordered messages are due, and the queue keeps the channel joined. */
   #release: (() => void) | undefined;
-  #isAdvanceDue = false;
+  #advancing: "no" | "now" | "again" = "no";
+  #beat: ReturnType<typeof setTimeout> | undefined;
+  /** Whether a list shows the plain messages of other pages. */
+  #hasList = false;
+  #repeater: Repeater;
+  #withdrawn: Withdrawn;
 
   static of(channel: Channel): Unsent {
-    return shared(channel, "unsent.2", () => new Unsent(channel));
+    return shared(channel, "unsent.3", () => new Unsent(channel));
   }
 
   constructor(channel: Channel) {
+    const entries = this.#entries;
     this.#channel = channel;
-    this.#shelf = new Shelf(channel.name);
+    this.#shelf = new Shelf(channel, {
+      entries,
+      toSaved: (entry) => toSaved(entry, entry.isProven ? undefined : RELOADED),
+      isBusy: ({ step, isProven }) => Boolean(step) || !isProven,
+      wants: (saved) => this.#wants(saved),
+      merged: () => this.#changed(),
+    });
+    this.#repeater = new Repeater(channel, {
+      entries,
+      found: (entry, mid, partial) => this.#sent(entry, mid, { isFound: true, partial }),
+      changed: () => this.#changed(),
+    });
+    this.#withdrawn = new Withdrawn(channel);
     queuesOf(channel.client).all.set(channel.name, this);
     channel.on("starling:reset", (isConnecting: boolean) => this.#reset(isConnecting));
     // The client may have learned who has written them.
-    channel.on("starling:status", () => (this.#entries.size > 0 || !this.#shelf.isEmpty) && this.#changed());
+    channel.on("starling:status", () => this.isEmpty || this.#changed());
     channel.onState(() => this.advanceSoon());
     channel.on("*", (_, event) => this.#received(event));
     channel.on("starling:repeated", (event) => this.#received(event));
   }
 
+  get isEmpty(): boolean {
+    return this.#entries.size === 0;
+  }
+
   get messages(): Message[] {
-    return [...this.#entries];
+    return [...this.#entries].filter(({ item }) => !item.mid);
   }
 
   /** Returns the key of the own message that has turned into an event. */
   keyOf(mid: string | undefined): string | undefined {
-    return [...this.#entries].find(({ copy }) => copy === mid)?.item.key ?? this.#accepted.get(mid);
+    return this.#accepted.get(mid) ?? [...this.#entries].find(({ copy }) => copy === mid)?.item.key;
   }
 
   /** Adds a message. By default, its author is whoever is signed in now. For about, see `Saved`. */
   add(item: Item, { author, ...options }: Pick<Entry, "ordered" | "about" | "prepare"> & { author?: Author }): void {
-    const entry: Entry = { item, ...options, progress: { author } };
+    const entry: Entry = { item, ...options, tab: tabId(), by: this.#shelf.id, progress: { author } };
     this.#entries.add(entry);
     if (entry.ordered) this.#tell({ kind: "written", message: entry });
     this.#begin(entry);
@@ -103,22 +127,20 @@ export class Unsent {
   /** Sends a failed message again, in its old place. */
   retry(key: string, prepare?: Prepare): void {
     const entry = this.#find(key);
-    if (!entry?.item.error || this.#dropIfFinished(entry)) return;
-    // The user takes the risk of a second copy.
-    if (!entry.isDue && isOld(entry.tried)) entry.tried = undefined;
+    if (!entry?.item.error) return;
+    // The user takes the risk of a second copy, unless a gateway can rule that out.
+    if (entry.tried?.isTooLate) entry.tried = undefined;
+    entry.isForced = !entry.isDue && isOld(entry.tried);
     entry.prepare = prepare ?? entry.prepare;
     entry.isReviewed = false;
-    entry.isCleared = true;
+    entry.retriedAt = Date.now();
     this.#begin(entry);
   }
 
   /** Forgets a message that has failed, or is waiting for its payload. */
   discard(key: string): void {
     const entry = this.#find(key);
-    if (!entry?.item.error && !entry?.prepare) return;
-    // Another tab may still be uploading for a message that has failed here.
-    if (entry.isDue) tellTabs(entry, {});
-    this.#delete(entry);
+    if (entry?.item.error || entry?.prepare) this.#delete(entry);
   }
 
   /**
@@ -128,79 +150,50 @@ export class Unsent {
   async withdraw(key: string): Promise<string | undefined> {
     const entry = this.#find(key);
     if (!entry) return undefined;
-    const finished = askTabs(entry);
     const { item, reply, progress, tried, copy } = entry;
-    const doubt = { member: memberOf(this.#channel), since: tried?.since ?? item.ts - SKEW_MS };
+    const [member, isTouched] = [memberOf(this.#channel), this.#shelf.hasChanged(entry)];
     progress.cancel?.();
     this.#delete(entry);
-    if (finished) return finished.mid;
-    tellTabs(entry, {});
-    const accepted = await reply?.catch(() => undefined);
-    if (accepted || !progress.isInDoubt) return accepted?.mid;
-    if (copy) return copy;
-    const isResent = () => [...this.#entries].some((other) => hasSameContent(item, other.item));
-    try {
-      return await findWithdrawn(this.#channel, { ...item, ts: tried?.at ?? item.ts }, doubt, this.#accepted, isResent);
-    } catch (cause) {
-      throw errorOf(TOO_LATE, cause);
-    }
+    const accepted = item.mid ? item : await reply?.catch(() => undefined);
+    if (accepted || !(progress.isInDoubt || (await isTouched))) return accepted?.mid;
+    return copy ?? this.#withdrawn.find(key, member, tried?.since);
+  }
+
+  /** Recognizes the member's messages in a page. */
+  loaded(page: Page): void {
+    for (const event of eventsIn(page)) this.#received(event);
   }
 
   /** Notes that the gateways have lost an event, which may have been that of a message. */
   lost(mid: string | undefined): void {
     for (const entry of this.#entries) if (entry.copy === mid) entry.copy = undefined;
+    const entry = [...this.#entries].find(({ item }) => item.mid === mid);
+    if (!entry) return;
+    entry.item = { ...entry.item, mid: undefined };
+    mark(entry);
+    this.advanceSoon();
   }
 
-  /** Takes over the member's plain messages from before a reload or a sign-out, if the join is answered. */
+  /** Takes over the member's plain messages from other pages, whenever the join is answered. */
   adopt(): void {
-    const { state } = this.#channel;
-    if (this.#openShelf() && memberOf(this.#channel) && (state === "joined" || state === "refused")) {
-      for (const saved of this.#shelf.take({ ordered: false })) {
-        if (state === "refused") saved.failure ??= RELOADED;
-        if (!this.#find(saved.item.key)) this.#entries.add(fromSaved(saved, this.#shelf.member));
-      }
-    }
-    this.#changed();
-  }
-
-  /** Takes over the member's ordered messages from before a reload. */
-  resume(): void {
-    if (this.#openShelf()) this.#shelf.claim();
-    this.#changed();
-  }
-
-  /** Catches up with what the pages that the tab has shown in the meantime have sent. */
-  reread(): void {
-    const stored = this.#shelf.read();
-    for (const entry of stored ? this.#entries : []) {
-      const saved = stored?.find(({ item }) => item.key === entry.item.key);
-      entry.tried = saved?.tried ?? entry.tried;
-      if (saved || !entry.ordered) continue;
-      entry.progress.cancel?.();
-      this.#entries.delete(entry);
-    }
-    this.resume();
-    // Those of later pages were put first, which is only right after a reload.
-    const rank = ({ item }: Entry) => stored?.findIndex((saved) => saved.item.key === item.key) ?? 0;
-    this.#entries = new Set([...this.#entries].sort((a, b) => rank(a) - rank(b)));
+    this.#hasList = true;
     this.#changed();
   }
 
   advanceSoon(): void {
-    if (this.#isAdvanceDue) return;
-    this.#isAdvanceDue = true;
-    void Promise.resolve().then(() => {
-      this.#isAdvanceDue = false;
-      this.#advance();
-    });
+    const isIdle = this.#advancing === "no";
+    this.#advancing = "again";
+    if (isIdle) void this.#keepAdvancing();
   }
 
-  // The way of a message: #begin, perhaps #advance and #prepare, #send, perhaps #search, and #sent or a failure.
+  // The way of a message: #begin, perhaps #advance and #prepare, #send, and #sent or #failed.
 
   #begin(entry: Entry): void {
     const { client } = this.#channel;
     if (!entry.ordered) {
-      void this.#step(entry, "publish");
+      // Another page may have sent one that is stored.
+      if (this.#shelf.has(entry)) mark(entry);
+      else void this.#step(entry, "publish");
     } else if (isStopped(client)) {
       entry.progress.author ??= KNOWN_MEMBER;
       mark(entry, client.status.error ?? errorOf(CLOSED));
@@ -213,47 +206,77 @@ export class Unsent {
     this.#changed();
   }
 
-  /** Takes the next step for each message whose turn it is. */
-  #advance(): void {
-    const queues = queuesOf(this.#channel.client);
-    queues.sweptAt = sweepNotes(queues.sweptAt);
-    for (const entry of this.#entries) {
-      if (this.#dropIfFinished(entry)) continue;
-      // Timers stand still while a device sleeps, so the connection would repeat it too late.
-      if (entry.step === "publish" && isOld(entry.tried)) entry.progress.cancel?.();
-      if (!entry.ordered && entry.isDue && !entry.step) void this.#step(entry, "publish");
+  async #keepAdvancing(): Promise<void> {
+    await Promise.resolve();
+    while (this.#advancing === "again") {
+      this.#advancing = "now";
+      await this.#advance();
     }
-    this.#advanceOrdered([...this.#entries].filter(({ ordered, isDue }) => ordered && isDue));
+    this.#advancing = "no";
+    clearTimeout(this.#beat);
+    const isBusy =
+      this.#shelf.isShared || [...this.#entries].some((one) => this.#shelf.has(one) && (one.step || !one.isProven));
+    if (isBusy) this.#beat = setTimeout(() => this.advanceSoon(), BEAT_MS);
   }
 
-  #advanceOrdered(due: Entry[]): void {
-    const { client, name, state, error } = this.#channel;
-    // A member who was removed sees them as failed, so a later invitation must not send them.
-    const lost = due.filter(({ sender, step }) => step !== "publish" && (error || this.#is(sender, "doubtful")));
-    for (const entry of lost) mark(entry, error ?? errorOf(CLOSED));
-    if (lost.length > 0) return this.#changed();
-    if (due.length === 0) this.#release?.();
-    this.#release = due.length > 0 ? (this.#release ?? borrow(this.#channel)) : undefined;
+  /** Takes the next step for each message whose turn it is. Other pages learn of it first. */
+  async #advance(): Promise<void> {
+    this.#identify();
+    await this.#shelf.sync();
+    const turns = isLeft() ? [] : this.#turns();
+    if (turns.length === 0) return;
+    for (const entry of turns) entry.step = entry.prepare ? "prepare" : "publish";
+    await this.#shelf.sync();
+    for (const entry of turns) {
+      if (this.#entries.has(entry) && !this.#shelf.isHeld(entry)) void this.#step(entry, entry.step!);
+      else entry.step = undefined;
+    }
+  }
+
+  #turns(): Entry[] {
+    const { client, name, state } = this.#channel;
+    this.#failHopeless();
+    const all = [...this.#entries].filter(({ isDue }) => isDue);
+    if (all.some(({ item }) => item.mid)) this.#repeater.plan();
+    const isNeeded = all.some(({ ordered }) => ordered);
+    if (!isNeeded) this.#release?.();
+    this.#release = isNeeded ? (this.#release ?? borrow(this.#channel)) : undefined;
+    const due = all.filter(({ item }) => !item.mid);
     /** The room and the threads in which an earlier message is due. */
-    const busy = new Set(due.filter(({ step }) => step === "publish").map(({ item }) => item.about));
-    for (const entry of due) {
+    const busy = new Set(
+      due.filter(({ ordered, step }) => ordered && step === "publish").map(({ item }) => item.about),
+    );
+    return due.filter((entry) => {
+      const isFree = !entry.step && !this.#shelf.isHeld(entry);
+      if (!entry.ordered) return isFree;
       const isFirst = !busy.has(entry.item.about);
       busy.add(entry.item.about);
       if (state !== "joined") entry.isReviewed = false;
-      if (!isFirst || entry.step || state !== "joined" || this.#is(entry.progress.author, "pending")) continue;
-      doubtWithoutNotes(entry);
+      if (!isFirst || !isFree || state !== "joined" || this.#is(entry.progress.author, "pending")) return false;
       // One that may have arrived must stay as it is.
       if (!entry.tried && !entry.isReviewed) entry.prepare ??= queuesOf(client).review?.(name, entry.item);
       entry.isReviewed = Boolean(entry.prepare);
-      if (entry.prepare) this.#save();
-      void this.#step(entry, entry.prepare ? "prepare" : isOld(entry.tried) ? "search" : "publish");
+      return true;
+    });
+  }
+
+  /** A member who was removed sees their messages as failed, so a later invitation must not send them. */
+  #failHopeless(): void {
+    const { error } = this.#channel;
+    for (const entry of this.#entries) {
+      const { item, ordered, isDue, step, sender, retriedAt = item.ts } = entry;
+      if (!ordered || !isDue || step === "publish") continue;
+      const isStale = !item.mid && Date.now() - retriedAt >= DUE_MS;
+      if (!error && !isStale && !this.#is(sender, "doubtful")) continue;
+      if (item.mid) this.#entries.delete(entry);
+      else mark(entry, error ?? errorOf(isStale ? TIMEOUT : CLOSED));
+      this.#changed();
     }
-    for (const entry of due) entry.hasWaited ||= entry.step !== "publish";
   }
 
   async #step(entry: Entry, step: NonNullable<Entry["step"]>): Promise<void> {
     entry.step = step;
-    await (step === "prepare" ? this.#prepare(entry) : step === "search" ? this.#search(entry) : this.#send(entry));
+    await (step === "prepare" ? this.#prepare(entry) : this.#send(entry));
     entry.step = undefined;
     this.#changed();
   }
@@ -271,100 +294,70 @@ export class Unsent {
 
   async #send(entry: Entry): Promise<void> {
     const { client } = this.#channel;
-    const { item, ordered, about, progress, tried } = entry;
-    progress.isInDoubt = Boolean(tried);
+    const { progress } = entry;
+    const reply = publish(this.#channel, entry);
     entry.tried ??= { at: Date.now(), since: client.answeredAt };
-    tellTabs(entry, { tried: entry.tried });
     mark(entry);
-    // After a failure, nobody knows whether the message was accepted, so each attempt has the same key.
-    entry.reply = this.#channel.publish(item.type, item.payload, {
-      except: "none",
-      key: item.key,
-      about: item.about ?? about,
-      aboutIsOptional: !item.about && about !== undefined,
-      progress,
-      timeoutMs: ordered && tried ? tried.at + LAST_MS - Date.now() : undefined,
-    });
-    progress.author ??= identityOf(client).author;
+    progress.author ??= client.getIdentity().author;
     this.#tell({ kind: "publishing", message: entry });
-    if (ordered) this.#changed(); // #begin does that for a plain one
+    this.#changed();
     try {
-      this.#sent(entry, (await entry.reply).mid, false);
+      const { mid, partial = false } = await reply;
+      // It may have been published long ago, and edited or deleted since.
+      this.#sent(entry, mid, { isFound: isOld(entry.tried), partial });
     } catch (error) {
       this.#failed(entry, error as StarlingError);
     }
   }
 
   #failed(entry: Entry, error: StarlingError): void {
-    const { isInDoubt } = entry.progress;
-    const mayHaveArrived = isInDoubt || (!entry.ordered && error.name !== "RefusedError");
-    if (entry.copy && mayHaveArrived) return this.#sent(entry, entry.copy, true);
-    // The event was that of the same text from another device, and lists show it with this key.
-    if (entry.copy) entry.item = { ...entry.item, key: randomId() };
-    if (!isInDoubt) entry.tried = entry.copy = undefined;
-    if (!entry.ordered) mark(entry, error.code === "dropped" ? errorOf(TIMEOUT, error) : error);
+    const { copy, tried, isForced } = entry;
+    entry.isForced = false;
+    if (copy) return this.#sent(entry, copy, { isFound: true, partial: true });
+    // A check never sees a message that was published.
+    if (!entry.progress.isInDoubt || error.code === "rejected") entry.tried = undefined;
+    if (error.code === "too_late") {
+      const goesOn = !entry.tried || (isForced && error.name !== "RefusedError");
+      entry.tried = goesOn ? undefined : { ...tried!, isTooLate: true };
+      mark(entry, goesOn ? undefined : errorOf(TIMEOUT, error));
+    } else if (!entry.ordered) mark(entry, error.code === "dropped" ? errorOf(TIMEOUT, error) : error);
     else if (!this.#isTemporary(error)) mark(entry, error);
     else if (entry.tried) mark(entry, errorOf(TIMEOUT, error), true);
-  }
-
-  async #search(entry: Entry): Promise<void> {
-    const { tried } = entry;
-    let mid: string | undefined;
-    try {
-      mid = await search(this.#channel, published(entry), tried!, this.#accepted);
-    } catch (error) {
-      if (this.#isTemporary(error as StarlingError)) return;
-    }
-    mid ??= entry.copy;
-    if (mid) this.#sent(entry, mid, true);
-    else if (entry.tried !== tried)
-      return; // Another tab has made an attempt meanwhile.
-    else if (mid === "") entry.tried = undefined;
-    else mark(entry, errorOf(TIMEOUT));
   }
 
   #isTemporary({ code, name }: StarlingError): boolean {
     return isStopped(this.#channel.client) || (name !== "RefusedError" && /^(timeout|dropped|not_joined)$/.test(code));
   }
 
-  #sent(entry: Entry, mid: string, isFound: boolean): void {
-    const { item, copy } = entry;
-    // If the copy was another message, that has the key now.
+  #sent(entry: Entry, mid: string, { isFound, partial }: { isFound: boolean; partial: boolean }): void {
+    const { item, copy, tried } = entry;
+    // If the event was that of another attempt, that has the key now.
     remember(this.#accepted, mid, (copy ?? mid) === mid ? item.key : mid);
-    if (!this.#entries.delete(entry)) return;
-    tellTabs(entry, { mid });
-    const sent = { ...item, mid, ts: Date.now(), status: "sent", error: undefined } as const;
+    if (!this.#entries.has(entry)) return;
+    mark(entry);
+    const sent = { ...entry.item, mid, ts: Date.now(), status: "sent" } as const;
+    if (partial && this.#channel.isKept) Object.assign(entry, { item: sent, tried: { ...tried, wasPartial: true } });
+    else this.#entries.delete(entry);
     this.#tell({ kind: "sent", message: entry, item: sent, isFound });
   }
 
-  /** Looks for the message that an event belongs to. Events have no key, so it goes by their content. */
+  /** An event has arrived, or is in a page. If it is the member's own, it has its key. */
   #received(event: Published): void {
-    const entry = [...this.#entries].find((one) => {
-      const { tried, isDue, ordered, copy, item, about } = one;
-      if (!tried || copy || event.signal) return false;
-      // An ordered one can be in doubt for long, while the member writes the same elsewhere.
-      if (ordered && (!isDue || event.ts < (tried.since ?? tried.at))) return false;
-      // Old gateways drop the field.
-      const whole = { ...event, about: event.about ?? about };
-      return mayBe(this.#channel, published(one), whole, this.#accepted) && hasSameContent(item, event);
-    });
-    if (!entry || this.keyOf(event.mid)) return;
-    entry.copy = event.mid;
+    const { key, mid, payload, rev, deleted } = event;
+    this.#withdrawn.received(event);
+    const entry = key === undefined ? undefined : this.#find(key);
+    if (entry?.item.mid) {
+      // It may have changed during a gap, or gateways have lost the first attempt.
+      entry.item = { ...entry.item, mid, ...(rev ? { payload } : {}) } as Item;
+      if (deleted) this.#entries.delete(entry);
+      this.advanceSoon();
+    }
+    if (!entry || entry.item.mid || entry.copy) return;
+    entry.copy = mid;
     if (!entry.item.error || entry.step) return;
-    this.#sent(entry, event.mid!, true);
+    entry.tried ??= { at: entry.item.ts };
+    this.#sent(entry, mid!, { isFound: true, partial: true });
     this.#changed();
-  }
-
-  /** Forgets a message that another tab has sent or taken back, and reports that. */
-  #dropIfFinished(entry: Entry): boolean {
-    const { item } = entry;
-    const note = askTabs(entry);
-    if (entry.item !== item) this.#changed();
-    if (!note) return false;
-    if (note.mid) remember(this.#accepted, note.mid, note.mid);
-    entry.progress.cancel?.();
-    this.#delete(entry);
-    return true;
   }
 
   #find(key: string): Entry | undefined {
@@ -381,7 +374,7 @@ export class Unsent {
   }
 
   #changed(): void {
-    this.#save();
+    this.#identify();
     this.advanceSoon();
     this.#tell({});
   }
@@ -389,52 +382,48 @@ export class Unsent {
   // Whose messages these are.
 
   #is(author: Author | undefined, standing: Standing): boolean {
-    return author !== undefined && identityOf(this.#channel.client).standingOf(author) === standing;
+    return author !== undefined && this.#channel.client.getIdentity().standingOf(author) === standing;
   }
 
-  /** Reports whether the member is known. */
-  #openShelf(): boolean {
-    const { member } = identityOf(this.#channel.client);
-    if (member) this.#shelf.open(member);
-    return member !== "";
-  }
-
-  /** Once the member is known, this takes back their ordered messages, and stores all. */
-  #save(): void {
-    if (!this.#openShelf()) return;
-    const [{ member }, { client, state }] = [this.#shelf, this.#channel];
-    const back = this.#shelf.take({ ordered: true }).map((saved) => fromSaved(saved, member));
-    if (back.length > 0) this.#entries = new Set([...back, ...this.#entries]);
-    const busy = new Set<string | undefined>();
-    const all = [...this.#entries].map((entry) => {
-      const isPending = this.#is(entry.progress.author, "pending");
+  /** Once the member is known, the messages that no open question is about are theirs. */
+  #identify(): void {
+    const { member } = this.#channel.client.getIdentity();
+    if (!member) return;
+    this.#shelf.open(member);
+    for (const entry of this.#entries) {
       if (entry.ordered && !entry.item.from) entry.item = { ...entry.item, from: member };
-      if (!isPending && entry.progress.author !== undefined) entry.member ??= member;
-      // It may be of the next member, so a later page must not send it.
-      const saved = toSaved(entry, isPending ? RELOADED : undefined);
-      // Its turn comes after this task, and leaves no note. A window that opens until then must take it as tried.
-      if (saved.isDue && !entry.hasWaited && state === "joined" && !busy.has(entry.item.about)) {
-        saved.tried ??= { at: entry.item.ts, since: client.answeredAt };
-      }
-      if (entry.ordered && entry.isDue) busy.add(entry.item.about);
-      return saved;
-    });
-    this.#shelf.save(all);
+      entry.isProven ||= entry.progress.author !== undefined && !this.#is(entry.progress.author, "pending");
+    }
+  }
+
+  #wants(saved: Saved): boolean {
+    const { client, state } = this.#channel;
+    if (client.status.phase === "closed") return false;
+    if (saved.ordered) return queuesOf(client).resume !== undefined;
+    if (state === "refused") saved.failure ??= RELOADED;
+    return this.#hasList && memberOf(this.#channel) !== "" && (state === "joined" || state === "refused");
   }
 
   /**
-   * Keeps the previous member's plain messages as failed ones, which only that member gets back. Ordered ones
-   * vanish, unless the client had only given up. Those of the next member go on.
+   * Leaves the previous member's messages on the device, the plain ones as failed. `close` erases the ordered ones
+   * of this client, and of the tab's earlier pages. Those of the next member go on.
    */
   #reset(isConnecting: boolean): void {
-    const next = [...this.#entries].filter(({ progress }) => this.#is(progress.author, "pending"));
-    const left = [...this.#entries].filter(({ member }) => member === this.#shelf.member);
-    for (const entry of next) entry.item = { ...entry.item, from: "", info: undefined };
-    this.#entries = new Set(next);
-    this.#shelf.putAside(
-      left.map((entry) => toSaved(entry, entry.ordered ? undefined : CLOSED)),
-      { keepsOrdered: isConnecting && this.#channel.client.status.phase === "failed" },
-    );
+    const isAbsent = isConnecting && this.#channel.client.getIdentity().state === "nobody";
+    const kept = new Map<Entry, Saved>();
+    for (const entry of this.#entries) {
+      const { ordered, isProven, tab, by, progress } = entry;
+      if (this.#is(progress.author, "pending")) {
+        entry.item = { ...entry.item, from: "", info: undefined };
+        continue;
+      }
+      this.#entries.delete(entry);
+      const isOwn = tab === tabId();
+      const isErased = ordered && isOwn && !isConnecting && (by === this.#shelf.id || isEarlier(entry));
+      if ((!isProven && !isAbsent) || isErased) continue;
+      kept.set(entry, toSaved(entry, (ordered || !isOwn) && isProven ? undefined : CLOSED));
+    }
+    this.#shelf.close(kept);
     this.advanceSoon();
     this.#tell({});
   }

@@ -62,9 +62,11 @@ export class OpenRoom {
 
   /** Whether the entry is known. Apart from its mentions, it always is, except in a tail. */
   get _isKnown(): boolean {
-    const { last, unread, mentions } = this._entry;
+    const { last, unread, mentions, markedUnread } = this._entry;
     if (Number.isNaN(mentions)) return false;
     if (!this.#isTail) return true;
+    // The answer may have crossed a read.
+    if (markedUnread) return false;
     // A read of an unknown message can be that of a reply in the midst of the tail.
     const isCounted = this.#read === undefined ? unread === MAX_UNREAD : this.#indexOf(this.#read) >= 0;
     return last !== undefined && (!this.#lacksCount || isCounted);
@@ -72,12 +74,11 @@ export class OpenRoom {
 
   /** Gives a tail the membership and room of an answer, and its read position unless an event has brought one. */
   _learn(answer: InboxEntry): void {
-    const { read, data, room, muted } = answer;
     this.#mentions._learn(answer);
-    const { data: _data, room: _room, muted: _muted, ...base } = this.#base;
-    this.#base = {
-      ...base, ...(data !== undefined && { data }), ...(room !== undefined && { room }), ...(muted && { muted }),
-    };
+    // Events decide the counts and the last message. Everything else passes through.
+    const { read, last: _last, mentions: _mentions, threads: _threads, ...rest } = answer;
+    const { unread, ts, last, read: known } = this.#base;
+    this.#base = { ...rest, unread, ts, ...(last && { last }), ...(known && { read: known }) };
     if (read && !this.#read) this.#base = { ...this.#base, read };
   }
 
@@ -162,7 +163,9 @@ export class OpenRoom {
   }
 
   #markRead(mid: string): boolean {
-    const { last } = this.#base;
+    const { last, markedUnread } = this.#base;
+    // The read may be older than the mark.
+    if (markedUnread) return false;
     if (mid === last?.mid) {
       this.#base = { ...this.#base, read: mid, unread: 0 };
       this.#passBase();

@@ -3,7 +3,7 @@
 
 import { Emitter } from "../base/emitter.js";
 import type { StarlingError } from "../base/errors.js";
-import { isHidden, onVisibility } from "../list/reading.js";
+import { isHidden, onVisibility } from "../base/front.js";
 import type { InboxEntry, PageOptions } from "../base/types.js";
 
 export interface PagedEvents {
@@ -59,7 +59,7 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
 
   /** Whether the first entries, or those of `loadMore`, are still to come. */
   get loading(): boolean {
-    return !this.#error && (this.#isFirst || this.#wantsMore);
+    return !this.#error && ((this.#isFirst && this._loaded.size === 0) || this.#wantsMore);
   }
 
   /** Why the list is not up to date, if so. `reload` and the next connection try again. */
@@ -121,6 +121,18 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
     this._changed();
   }
 
+  /** Whether the entries are from a gateway. @internal */
+  get _isLoaded(): boolean {
+    return !this.#isFirst;
+  }
+
+  /** Shows entries from a cache until the first page arrives. @internal */
+  _restore(entries: [string, T][]): void {
+    if (!this.#isFirst || this.#error) return;
+    this._loaded = new Map(entries.slice(0, this.#limit));
+    this._changed();
+  }
+
   /** Forgets all entries. @internal */
   _clear(): void {
     this._loaded = new Map();
@@ -152,7 +164,8 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   async #loadAll(): Promise<void> {
     this.#isStale = false;
     // A list that was complete stays so if it has grown by less than a page.
-    const count = this.more ? Math.max(this._loaded.size, this.#limit) : this._loaded.size + this.#limit;
+    const size = this.#isFirst ? 0 : this._loaded.size;
+    const count = this.more ? Math.max(size, this.#limit) : size + this.#limit;
     const all: [string, T][] = [];
     let cursor: string | undefined;
     do {

@@ -8,7 +8,7 @@ type Totals = Pick<InboxPage, "unread" | "mentions" | "mentioned">;
 
 /** Requests the total, one request at a time. It is separate from the entries, which work even if it is refused. */
 export class Total {
-  /** The latest answer. Undefined before the first, and if the gateway cannot count. */
+  /** The latest answer. Undefined before the first, and after a refusal. */
   _value: Totals | undefined;
   /** Whether it may have changed since the latest request. */
   _isStale = true;
@@ -36,14 +36,14 @@ export class Total {
         this._isStale = true;
       } else {
         this._value = value;
-        this.#isRefused = value?.unread === undefined;
+        this.#isRefused = !value;
       }
       this.#answered(this._value?.unread !== before?.unread || this._value?.mentions !== before?.mentions);
     };
     request.then(end, (error: StarlingError) => end(undefined, error));
   }
 
-  /** Makes a request due, even after a refusal: the next gateway may be a newer one. */
+  /** Makes a request due, even after a refusal: the next gateway may have other rules. */
   _retry(): void {
     this._isStale = true;
     this.#isRefused = false;

@@ -1,11 +1,11 @@
 // Devices and routes for AI chats on real gateways.
 
 import { Starling } from "@starling/client";
+import { StarlingChat } from "@starling/client/ai";
+import * as ai from "ai";
 import { WebSocket } from "ws";
 
-export const skip = parseInt(process.versions.node, 10) < 22 && "needs Node 22";
-export const ai = skip || await import("ai");
-export const { StarlingChat } = skip || await import("@starling/client/ai");
+export { ai, StarlingChat };
 
 export const says = (...deltas) =>
   [{ type: "text-start", id: "t" }, ...deltas.map((delta) => ({ type: "text-delta", id: "t", delta })), { type: "text-end", id: "t" }];
@@ -35,15 +35,21 @@ export function network() {
   return { WebSocket: Socket, set, get isUp() { return state === "up"; } };
 }
 
+/** Gives the chats that are created next a sessionStorage, which is kept in a Map. */
+export function setSessionStorage(stored) {
+  const value = {
+    getItem: (key) => stored.get(key), setItem: (key, text) => stored.set(key, text), removeItem: (key) => stored.delete(key),
+  };
+  Object.defineProperty((globalThis.window ??= {}), "sessionStorage", { value, configurable: true });
+}
+
 /** Opens a page with a chat. `stored` is its sessionStorage. */
 export function device(url, name, { stored = new Map(), net = network(), member = "ada", client: given, ...options } = {}) {
   const client = given ?? new Starling(url, { member, WebSocket: net.WebSocket, backoff: { firstMs: 20, maxMs: 100 } });
   const channel = client.channel(name);
   for (const source of [client, channel]) source.on("error", () => {});
   void channel.join({ presence: "none" });
-  globalThis.sessionStorage = {
-    getItem: (key) => stored.get(key), setItem: (key, value) => stored.set(key, value), removeItem: (key) => stored.delete(key),
-  };
+  setSessionStorage(stored);
   const chat = new StarlingChat(channel, options);
   const close = () => {
     chat.close();

@@ -5,7 +5,7 @@ export function mockClock(t) {
   const timers = new Set();
   let now = 1_000_000;
   t.mock.method(performance, "now", () => now);
-  t.mock.method(Date, "now", () => 1_800_000_000_000 + now);
+  t.mock.method(Date, "now", () => 1_800_000_000_000 + Math.floor(now));
   // Connections of earlier tests may still clear real timers.
   const { clearTimeout } = globalThis;
   t.mock.method(globalThis, "clearTimeout", (timer) => timers.delete(timer) || clearTimeout(timer));

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { WebSocketServer } from "ws";
+import { checkRequest } from "./schema.mjs";
 import { until } from "./until.mjs";
 
 export class FakeGateway {
@@ -20,6 +21,8 @@ export class FakeGateway {
   answers = new Set(["welcome", "join", "leave", "publish", "update", "ping", "auth", "edit", "delete", "read"]);
   /** The error and close code for new connections, instead of a welcome. */
   refusal = null;
+  /** Whether a frame that breaks the protocol's schema fails the test. Turn it off to pass bad arguments. */
+  checksFrames = true;
 
   static async start() {
     const fake = new FakeGateway();
@@ -95,8 +98,8 @@ class FakeConn {
   }
 
   /** Sends an application event. */
-  event(mid, payload, { type = "message", channel = "room", from = "ben", offset } = {}) {
-    this.send(type, payload, { channel, from, mid, offset });
+  event(mid, payload, { type = "message", channel = "room", from = "ben", offset, key } = {}) {
+    this.send(type, payload, { channel, from, mid, offset, key });
   }
 
   /** Sends a direct event. */
@@ -151,6 +154,7 @@ class FakeConn {
 
   #receive(frame) {
     this.frames.push(frame);
+    if (this.fake.checksFrames) process.nextTick(checkRequest, frame); // where the client can't catch the error
     if (!this.fake.answers.has(frame.type)) return;
     if (frame.type === "join") this.joined(frame);
     if (frame.type === "leave") this.reply(frame, { channel: frame.payload.channel, nowAbsent: true });

@@ -23,10 +23,10 @@ export const withKey = (dir) => ["--anonymous", ...keyFlags(dir)];
 const secret = randomBytes(32).toString("hex");
 const encode = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
 
-/** Returns a token for gateways with the auth `withTokens`. */
+/** Returns a token for gateways with the auth `withTokens`. Without `channels`, it opens all. */
 export function sign(sub, seconds, more) {
   const iat = Math.floor(Date.now() / 1_000);
-  const claims = { sub, iat, exp: iat + seconds, ...more };
+  const claims = { sub, iat, exp: iat + seconds, everywhere: !more?.channels, ...more };
   const text = `${encode({ alg: "HS256" })}.${encode(claims)}`;
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }
@@ -36,7 +36,9 @@ export const withTokens = (dir) => {
   mkdirSync(join(dir, "jwt"));
   writeFileSync(join(dir, "jwt", "key"), secret);
   const keys = "[{name: a, secretRef: {name: jwt, key: key}}]";
-  return ["--set", `auth={type: JWT, jwt: {leeway: 0s, keys: ${keys}}}`, ...keyFlags(dir)];
+  const rules = `[{channels: ["*"], allow: [join, publish, presence, typing, history],
+    to: {type: Claim, claim: everywhere, values: ["true"]}}]`;
+  return ["--set", `auth={type: JWT, jwt: {leeway: 0s, keys: ${keys}}, rules: ${rules}}`, ...keyFlags(dir)];
 };
 
 export class Gateways {

@@ -36,8 +36,8 @@ function createData(options) {
 }
 
 /**
- * Resolves to the server's url, and functions that run one of its programs and stop it. settings
- * are like "wal_level=logical".
+ * Resolves to the server's url, and functions that run one of its programs, crash it, start it again and stop it.
+ * settings are like "wal_level=logical".
  */
 export async function startPostgres(...settings) {
   const cwd = mkdtempSync(join(tmpdir(), "starling-postgres-"));
@@ -47,15 +47,22 @@ export async function startPostgres(...settings) {
   const options = { ...user, cwd, stdio: "ignore" };
   createData(options);
   const args = ["-FD", "data", "-h", "", "-k", cwd, ...settings.map((setting) => `--${setting}`)];
-  const server = spawn(join(programs, "postgres"), args, options);
-  const ended = once(server, "exit");
-  process.on("exit", () => server.kill("SIGQUIT"));
-  await until(() => existsSync(join(cwd, ".s.PGSQL.5432")), "PostgreSQL");
-  const stop = async () => {
+  let server, ended;
+  const start = () => {
+    server = spawn(join(programs, "postgres"), args, options);
+    ended = once(server, "exit");
+    return until(() => existsSync(join(cwd, ".s.PGSQL.5432")), "PostgreSQL");
+  };
+  const crash = () => {
     server.kill("SIGQUIT");
-    await ended;
+    return ended;
+  };
+  process.on("exit", crash);
+  await start();
+  const stop = async () => {
+    await crash();
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   };
   const run = (name, ...args) => execFileSync(join(programs, name), args, { cwd });
-  return { url: `postgres://postgres@/postgres?host=${cwd}`, run, stop };
+  return { url: `postgres://postgres@/postgres?host=${cwd}`, run, crash, start, stop };
 }

@@ -59,7 +59,8 @@ export function rooms(rules) {
       send(data) {
         const { type, payload } = JSON.parse(data);
         if (type === "history") requests.push(payload);
-        super.send(data);
+        if (type === "history" && net.heldPages) net.heldPages.push(() => super.send(data));
+        else super.send(data);
       }
     }
     const token = sign("ada", 3_600, { channels: ["*"] });

@@ -6,6 +6,7 @@ import { FakeGateway } from "./fake.mjs";
 import { socketsTo } from "./simulation.mjs";
 
 const KEYS_MS = 120_000;
+const WEEK_MS = 7 * 24 * 3_600_000;
 export const tokenOf = (sub) => `e30.${Buffer.from(JSON.stringify({ sub })).toString("base64url")}.x`;
 
 export class Gateway extends FakeGateway {
@@ -15,10 +16,14 @@ export class Gateway extends FakeGateway {
   line = "online";
   events = [];
   hasHistory = true;
+  isKept = true;
+  /** While it is "down", replies have `partial`. */
+  database = "up";
   /** How long a publish takes. */
   publishMs = 0;
   /** The channels that can't be joined. */
   closed = new Set();
+  #count = 0;
 
   accept(socket, request) {
     super.accept(socket, request);
@@ -46,62 +51,102 @@ export class Gateway extends FakeGateway {
     for (const { socket } of this.conns) socket.terminate();
   }
 
+  /** Loses what the database lacks. */
+  restart() {
+    this.cut();
+    this.events = this.events.filter(({ isLost }) => !isLost);
+  }
+
   #answer(conn, frame) {
-    const { channel, type, payload, key, about, mid } = frame.payload ?? {};
-    const refuse = (code) => conn.error(frame, { code, message: code, channel, request: frame.type });
-    if (frame.type === "join") return this.closed.has(channel) ? refuse("forbidden") : conn.joined(frame);
+    const { channel, type, payload, key, about, mid, ageMs } = frame.payload ?? {};
+    const refuse = (code, more) => conn.error(frame, { code, message: code, channel, request: frame.type, ...more });
+    const isDown = this.database === "down";
+    if (!isDown) for (const event of this.events) delete event.isLost;
+    if (frame.type === "join") {
+      return this.closed.has(channel) ? refuse("forbidden") : conn.joined(frame, { kept: this.isKept });
+    }
+    if (frame.type === "edit") {
+      Object.assign(this.events.find((event) => event.mid === mid), { rev: 1, payload });
+      conn.send("starling:edited", { channel, mid, rev: 1, payload });
+      return conn.reply(frame, { mid, rev: 1 });
+    }
     if (frame.type === "history") {
       const messages = this.events.filter((event) => event.channel === channel);
       return this.hasHistory ? conn.reply(frame, { messages, more: false }) : refuse("bad_request");
     }
     if (frame.type === "delete") {
       Object.assign(this.events.find((event) => event.mid === mid), { deleted: true, payload: null });
+      conn.send("starling:deleted", { channel, mid });
       return conn.reply(frame, { mid });
     }
     if (frame.type === "upload") return conn.reply(frame, { url: "v1/files/a", expiresAt: Date.now() + 900_000 });
     if (frame.type !== "publish") return undefined;
     if (payload === "rude") return refuse("rejected");
-    let event = this.events.find((earlier) => earlier.key === key && Date.now() - earlier.ts < KEYS_MS);
+    const isLate = ageMs !== undefined;
+    if (isLate && (!this.isKept || ageMs > WEEK_MS)) return refuse("too_late");
+    let event = this.events.find((earlier) => earlier.key === key && (isLate || Date.now() - earlier.ts < KEYS_MS));
+    if (!event && isLate && isDown) return refuse("unavailable", { reason: "database", scope: "request" });
     if (!event) {
       const from = conn.query.get("member");
       // Time passes on the way.
-      event = { channel, type, payload, key, about, from, mid: `m-${this.events.length}`, ts: Date.now() + ++this.aheadMs };
-      this.events.push(event);
+      event = { channel, type, payload, key, about, from, mid: `m-${this.#count++}`, ts: Date.now() + ++this.aheadMs };
+      this.events.push(Object.assign(event, isDown && { isLost: true }));
       conn.send(type, payload, event);
     }
-    return conn.reply(frame, { mid: event.mid });
+    return conn.reply(frame, { mid: event.mid, partial: event.isLost });
   }
 }
 
 /** Returns a Storage that keeps its items in the object that a function returns. */
-export const storageIn = (items) => ({
-  get length() { return Object.keys(items()).length; },
-  key: (index) => Object.keys(items())[index],
+export const storageIn = (items) => new Proxy({
   getItem: (name) => items()[name] ?? null,
   setItem: (name, value) => (items()[name] = value),
   removeItem: (name) => delete items()[name],
+}, {
+  ownKeys: () => Object.keys(items()),
+  getOwnPropertyDescriptor: (_, name) => Object.getOwnPropertyDescriptor(items(), name),
 });
 
-/** `load` begins a new page and returns its client, and `add` returns another one. `session` is who is signed in. */
-export function openTab(t, storage = {}) {
-  const tab = { ...mockClock(t), gateway: new Gateway(), session: "ada", storage: { ...storage } };
-  tab.add = (member) => {
-    const page = globalThis.sessionStorage;
+/**
+ * `load` kills the page, begins a new one and returns its client, and `add` returns another one. `session` is who is
+ * signed in. `storage` has the members' items in localStorage, and `released` those in sessionStorage.
+ */
+export function openTab(t, released = {}) {
+  const local = {};
+  const tab = { ...mockClock(t), gateway: new Gateway(), session: "ada", released: { ...released } };
+  Object.defineProperty(tab, "storage", {
+    get: () => Object.fromEntries(Object.entries(local).filter(([key]) => key.startsWith("starling "))),
+  });
+  tab.add = (member, options) => {
+    const page = globalThis.window?.sessionStorage;
     const Socket = socketsTo(tab.gateway);
-    const client = new Starling(tab.gateway.url, {
-      random: () => 1, WebSocket: Socket,
-      getToken: () => (page === globalThis.sessionStorage ? tokenOf(member ?? tab.session) : new Promise(() => {})),
-    });
+    const getToken = () => {
+      if (page !== globalThis.window?.sessionStorage) return new Promise(() => {});
+      return tab.session && tokenOf(member ?? tab.session);
+    };
+    const client = new Starling(tab.gateway.url, { random: () => 1, WebSocket: Socket, getToken, ...options });
     client.on("error", () => {});
     return client;
   };
-  tab.load = () => {
-    // The previous page just ends.
+  tab.load = (options) => {
     tab.timers.clear();
     for (const { socket } of tab.gateway.conns.splice(0)) socket.send = () => {};
-    globalThis.sessionStorage = storageIn(() => tab.storage);
-    return tab.add();
+    Object.defineProperty(globalThis.window, "sessionStorage", { value: storageIn(() => tab.released), configurable: true });
+    return tab.add(undefined, options);
   };
-  t.after(() => delete globalThis.sessionStorage);
+  const { window } = globalThis;
+  const before = window && Object.getOwnPropertyDescriptor(window, "localStorage");
+  Object.defineProperty((globalThis.window ??= {}), "localStorage", { value: storageIn(() => local), configurable: true });
+  t.after(() => {
+    delete globalThis.window?.sessionStorage;
+    if (before) Object.defineProperty(window, "localStorage", before);
+    else if (window) delete window.localStorage;
+    else delete globalThis.window;
+  });
   return tab;
+}
+
+/** Removes the unsent messages of earlier tests. After `clear()`, their clients would store them again. */
+export function forgetUnsent() {
+  for (const key of Object.keys(window.localStorage)) if (key.startsWith("starling ")) window.localStorage.removeItem(key);
 }

@@ -2,6 +2,7 @@
 
 import type { Starling } from "@starling/client";
 import { StarlingProvider, useInbox } from "@starling/client/react";
+import { hasStorage, onReturn } from "@starling/client/sharing";
 import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from "react";
 import { onLangChange, useLanguage } from "../language.js";
 import { contains } from "../parts/dom.js";
@@ -10,11 +11,13 @@ import { Placeholder } from "../parts/Placeholder.js";
 import { usePageScheme } from "../parts/scheme.js";
 import { Frame, Loading } from "../popup/Frame.js";
 import { Badge, Counter } from "../rooms/Badge.js";
+import { Sound } from "../sound/Sound.js";
 import { useMemberGone } from "../state/connection.js";
 import { useLabels, useLayout, useOptions } from "../state/context.js";
 import { useLoaded } from "../state/loaded.js";
 import { OptionsProvider } from "../state/provider.js";
-import type { Counts, Place, SentMessage } from "../types.js";
+import type { Fate } from "../state/work.js";
+import type { Counts, Incoming, Place, SentMessage } from "../types.js";
 import type * as ChatFile from "./chat.js";
 import type { Controller } from "./controller.js";
 import type { Page } from "./page.js";
@@ -46,10 +49,13 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
   const { host, client, channel } = props;
   const language = useLanguage(useSyncExternalStore(onLangChange, () => langOf(host.element)));
   const [counts, setCounts] = useState<Counts>();
-  const hadUnsent = useHadUnsent();
-  const [hasFailed, setFailed] = useState(false);
+  // Only the chat's file can look into an app's own storage.
+  const hadUnsent = useHadUnsent() || Boolean(client && hasStorage(client));
+  const [fate, setFate] = useState<Fate>();
+  const [isWaiting, onWaiting] = useState(false);
   // Only the chat's file knows the messages, which can also fail after a popup is closed.
-  const failures = host.kind === "popup" && (hadUnsent || chatFile) ? { channel, onChange: setFailed } : undefined;
+  const failures =
+    host.kind === "popup" && (hadUnsent || chatFile) ? { channel, onChange: setFate, onWaiting } : undefined;
   // The app's own client can get another member.
   useMemberGone(client, () => (host.place = undefined));
 
@@ -63,6 +69,11 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
     return own.onSent?.(message);
   }
 
+  function onIncoming(message: Incoming) {
+    const isWanted = host.emit("starling-incoming", message);
+    return own.onIncoming?.(message) !== false && isWanted;
+  }
+
   const look = { theme: own.theme ?? "page", labels: { ...language.labels, ...own.labels }, onError: host.report };
   const options = { ...own, ...look, locale: own.locale ?? language.locale, onSent };
   const counted = host.kind === "room" ? host.place?.channel : host.kind === "chat" ? undefined : channel;
@@ -71,21 +82,25 @@ export function View({ options: { whileHidden, ...own }, ...props }: Props) {
       {client && (
         <StarlingProvider client={client}>
           <Counter channel={counted} show={(now) => <Tell {...now} {...{ whileHidden, onCount }} />} />
+          {host.kind !== "badge" && (
+            <OptionsProvider sound={own.sound} onIncoming={onIncoming}>
+              <Sound channel={counted} whileHidden={own.sound !== false} />
+            </OptionsProvider>
+          )}
         </StarlingProvider>
       )}
-      <Body {...props} options={options} badge={<Badge {...counts} />} hasFailed={hasFailed} />
+      <Body {...props} options={options} badge={<Badge {...counts} />} fate={fate} isWaiting={isWaiting} />
       {(hadUnsent || failures) && <Island {...props} {...{ options, failures }} shows="nothing" />}
     </OptionsProvider>
   );
 }
 
-/** Whether another page of the tab has left messages. After the Back button, that can be a later one. */
+/** Whether another page has left messages. When the user returns, that can be a later one. */
 function useHadUnsent(): boolean {
   const [hadUnsent, setHadUnsent] = useState(hasUnsent);
   useEffect(() => {
     const look = () => hasUnsent() && setHadUnsent(true);
-    addEventListener("pageshow", look);
-    return () => removeEventListener("pageshow", look);
+    return onReturn(look);
   }, []);
   return hadUnsent;
 }
@@ -106,16 +121,24 @@ function Tell({
   return null;
 }
 
-function Body({ badge, hasFailed, ...props }: Props & { badge: ReactNode; hasFailed: boolean }) {
+interface BodyProps extends Props {
+  badge: ReactNode;
+  fate: Fate | undefined;
+  isWaiting: boolean;
+}
+
+function Body({ badge, fate, isWaiting, ...props }: BodyProps) {
   const { host, client, page, channel, options } = props;
   const isForVisitors = useSyncExternalStore(
     host.onChildChange,
     () => host.element.querySelector(":scope > [slot=signed-out]") !== null,
   );
+  const isLeftBehind = client === null && hasUnsent();
+  const hasEnded = (host.hasHadMember && Boolean(host.own.open)) || isLeftBehind;
   if (host.kind === "badge") return badge;
   if (host.kind !== "popup") return client === null ? <SignedOut /> : <Island {...props} shows={host.kind} />;
   // The button does not blink during a navigation. Visitors only get it if the page has something to show them.
-  if (!client && !page.hasMember && !isForVisitors) return null;
+  if (!client && !page.hasMember && !isForVisitors && !hasEnded) return null;
 
   function toggle(open: boolean) {
     host.set("open", open);
@@ -123,10 +146,10 @@ function Body({ badge, hasFailed, ...props }: Props & { badge: ReactNode; hasFai
   }
 
   return (
-    <Frame isOpen={Boolean(host.own.open)} onToggle={toggle} badge={badge} hasFailed={hasFailed}>
+    <Frame isOpen={Boolean(host.own.open)} onToggle={toggle} {...{ badge, fate }} isWaiting={isWaiting || isLeftBehind}>
       {(autoFocus) =>
         client === null ? (
-          <SignedOut />
+          <SignedOut hasEnded={hasEnded} />
         ) : (
           <Island {...props} options={{ autoFocus, ...options }} shows={channel ? "room" : "chat"} />
         )
@@ -170,8 +193,8 @@ function Island({ host, page, client, options, shows, failures }: Props & Pick<C
   );
 }
 
-function SignedOut() {
-  const [{ signedOut }, ref] = [useLabels(), useRef<HTMLSlotElement>(null)];
+function SignedOut({ hasEnded = false }) {
+  const [{ signedOut, sessionEnded }, ref] = [useLabels(), useRef<HTMLSlotElement>(null)];
   // A visitor signs in with a button that then vanishes, and the focus would fall to the page.
   useLayout(() => {
     const slot = ref.current;
@@ -182,7 +205,7 @@ function SignedOut() {
   return (
     <Waiting>
       <slot ref={ref} name="signed-out">
-        <Placeholder of="room" state="empty" text={signedOut} />
+        <Placeholder of="room" state={hasEnded ? "failed" : "empty"} text={hasEnded ? sessionEnded : signedOut} />
       </slot>
     </Waiting>
   );

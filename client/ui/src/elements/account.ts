@@ -1,121 +1,84 @@
-// Keeps one client for whoever the app's tokens name. Each member gets a new one, so nothing can pass between them.
+// The one client of a page's elements. It follows who is signed in, and this file keeps the tab's drafts in step.
 
 import { Starling, type TokenRequest } from "@starling/client";
-import { Identity } from "@starling/client/sharing";
-import { eraseWork, hasSignedOut, isPresent, noteAbsence, noteMember } from "./storage.js";
-import { identify, type SignedToken, type TokenSource } from "./token.js";
+import { type Internals, internalsOf } from "@starling/client/sharing";
+import { eraseWork, isOverdue, noteAbsence, noteMember, noteSignOut } from "./storage.js";
+import { identify, type TokenSource } from "./token.js";
 
-/** A session may only have expired, so its member's work is kept this long. */
-const ABSENCE_MS = 60 * 60_000;
+const TOKEN_MS = 10_000;
+
+type Client = Starling & Internals;
 
 export interface AccountListener {
   source(): TokenSource;
-  /** The client has changed, or a question is settled. The previous client is closed afterwards. */
+  /** The client's member may have changed, or a question is settled. */
   changed(): void;
-  /** The app's answer differs from the previous one in this tab. */
-  switched(): void;
-  failed(error: Error): void;
+  failed(error: Error, source: "token" | "connection"): void;
 }
 
 export class Account {
-  readonly identity = new Identity();
-  /** It exists once a member is known, and rests while nobody is signed in. */
-  client: Starling | undefined;
-  /** Since when nobody has been signed in, if the tab has had a member who has not signed out. */
-  absentSince: number | undefined;
-  #absenceTimer: ReturnType<typeof setTimeout> | undefined;
-  /** The latest answer. */
-  #token: string | undefined;
-  /** Whether the client is about to connect, and can use that answer instead of asking again. */
-  #isFresh = false;
+  client: Client | undefined;
+  /** Whether the latest attempt to learn who is signed in has failed. */
+  hasFailed = false;
   #listener: AccountListener;
+  /** The latest call, and the latest that has an answer. A slow answer may be of the previous member. */
+  #calls = { made: 0, answered: 0 };
 
   constructor(listener: AccountListener) {
     this.#listener = listener;
   }
 
-  /** Asks who is signed in. If that fails, the member stays the same. */
-  async ask(url: string | URL, request: TokenRequest): Promise<void> {
-    const { identity } = this;
-    const author = identity.ask();
-    const answer = await identify(this.#listener.source(), request).catch((error: unknown) => {
-      if (identity.standingOf(author) !== "pending") return undefined;
-      identity.settle(author, { hasFailed: true });
+  /** Returns the client, which has not connected if it is new. */
+  open(url: string | URL): Client {
+    if (this.client) return this.client;
+    const client: Client = internalsOf(new Starling(url, { getToken: (request) => this.#getToken(client, request) }));
+    let shown = "";
+    client.on("error", (error) => error.code === "token" || this.#listener.failed(error, "connection"));
+    client.on("status", ({ phase, signedIn }) => {
+      const { member, isAsking } = client.getIdentity();
+      const before = shown;
+      shown = `${signedIn} ${isAsking} ${phase === "idle"} ${member}`;
+      if (phase === "closed") eraseWork();
+      if (shown !== before) this.#listener.changed();
+    });
+    return (this.client = client);
+  }
+
+  /** Ends the client, such as for another cluster. */
+  close(): void {
+    void this.client?.close();
+    this.client = undefined;
+  }
+
+  async signOut(url: string | URL | undefined): Promise<void> {
+    noteSignOut();
+    eraseWork();
+    if (url) await this.open(url).signOut();
+  }
+
+  async #getToken(client: Client, { reason }: TokenRequest): Promise<string | null> {
+    const call = ++this.#calls.made;
+    const request = { reason, signal: AbortSignal.timeout(TOKEN_MS) };
+    const answer = await identify(this.#listener.source(), request).catch((cause: unknown) => {
+      const error = cause instanceof Error ? cause : new Error("getToken has failed", { cause });
+      this.hasFailed = true;
+      this.#listener.failed(error, "token");
       this.#listener.changed();
       throw error;
     });
-    if (answer === undefined) return;
-    const verdict = identity.hear(author, answer && answer.member);
-    if (verdict === "outdated") return;
-    identity.settle(author);
-    this.#token = answer?.token;
-    if (answer) this.#welcome(answer, verdict === "other", url);
-    else this.#suspend();
-  }
-
-  /** Forgets the member and their work, and ignores the answers that are on their way. */
-  signOut(): Promise<void> | undefined {
-    this.identity.forget("nobody");
-    this.#setAbsence(undefined);
-    this.#token = undefined;
-    this.#listener.changed();
-    return this.#erase();
-  }
-
-  #welcome({ member }: SignedToken, isOther: boolean, url: string | URL): void {
-    // The tab's other pages may have seen the member go or return, and timers stand still while a device sleeps.
-    const absentSince = noteAbsence() ?? this.absentSince;
-    if (absentSince !== undefined && Date.now() - absentSince >= ABSENCE_MS && !isPresent()) void this.#erase();
-    this.#setAbsence(undefined);
-    const before = this.client;
-    const client = (this.client = before && !isOther ? before : this.#create(url));
-    this.#isFresh = client.status.phase === "idle";
-    this.#listener.changed();
-    if (before !== client) void before?.close();
-    if (noteMember(member)) this.#listener.switched();
-    const hasReturned = before === client && absentSince !== undefined && this.#isFresh;
-    if (hasReturned || client.status.phase === "failed") client.connect();
-  }
-
-  /** Hides the member's work, and stops sending it. If they have signed out in another tab, it erases it. */
-  #suspend(): void {
-    const [now, wasAbsent] = [Date.now(), this.absentSince !== undefined];
-    const since = hasSignedOut() ? undefined : (this.absentSince ?? noteAbsence(now) ?? (this.client && now));
-    this.#setAbsence(since);
-    this.#isFresh = false;
-    this.#listener.changed();
-    this.client?.disconnect();
-    if (since === undefined) void this.#erase();
-    else if (since === now && !wasAbsent) this.#listener.switched();
-  }
-
-  #setAbsence(since: number | undefined): void {
-    this.absentSince = since;
-    clearTimeout(this.#absenceTimer);
-    if (since !== undefined) this.#absenceTimer = setTimeout(() => void this.#erase(), since + ABSENCE_MS - Date.now());
-  }
-
-  #erase(): Promise<void> | undefined {
-    const { client } = this;
-    this.client = undefined;
-    const closed = client?.close();
-    eraseWork();
-    return closed;
-  }
-
-  #create(url: string | URL): Starling {
-    const getToken = async (request: TokenRequest): Promise<string> => {
-      if (client === this.client && !this.#isFresh) await this.ask(url, request);
-      if (client === this.client && this.#token) {
-        this.#isFresh = false;
-        return this.#token;
-      }
-      if (client === this.client) client.disconnect();
-      else void client.close();
-      throw new Error("the member is signed out");
-    };
-    const client = new Starling(url, { getToken });
-    client.on("error", (error) => client === this.client && this.#listener.failed(error));
-    return client;
+    this.hasFailed = false;
+    if (client.status.phase === "closed" || call < this.#calls.answered) return answer && answer.token;
+    this.#calls.answered = call;
+    if (!answer || answer.member !== (client.getIdentity().expected ?? answer.member)) {
+      // The client hears the answer first, and erases what the device keeps.
+      if (noteAbsence()) setTimeout(() => void client.close(), 0);
+      return null;
+    }
+    if (isOverdue()) {
+      void client.close();
+      client.connect();
+    }
+    noteMember(answer.member);
+    return answer.token;
   }
 }

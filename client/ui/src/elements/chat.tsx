@@ -9,8 +9,10 @@ import { outboxOf } from "@starling/client/sharing";
 import { useEffect, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
 import { Chat } from "../Chat.js";
+import { useWaiting } from "../popup/waiting.js";
 import { Room } from "../rooms/Room.js";
-import { isChanging, useHasFailed } from "../state/current.js";
+import { isChanging, useFate } from "../state/current.js";
+import type { Fate } from "../state/work.js";
 import { ChatProvider } from "../state/provider.js";
 import type { Place } from "../types.js";
 import styles from "./chat.css";
@@ -29,8 +31,12 @@ export interface Scene {
   /** Learns which room a chat shows. */
   onShown?: (channel: string | null) => void;
   options: ElementOptions;
-  /** Learns whether a message has failed in this room, or without one, in any. */
-  failures?: { channel: string | undefined; onChange: (hasFailed: boolean) => void };
+  /** Learns whether a message has failed or is waiting in this room, or without one, in any. */
+  failures?: {
+    channel: string | undefined;
+    onChange: (fate: Fate | undefined) => void;
+    onWaiting?: (isWaiting: boolean) => void;
+  };
 }
 
 export interface Mounted {
@@ -61,7 +67,7 @@ export const isSending = (client: Starling) =>
   isChanging(client) || outboxOf(client).items.some(({ status }) => status === "sending");
 
 function Content({ shows, place, onNavigate, onShown, options, failures, slots }: Scene & { slots: Slots }) {
-  const { filter, search, autoFocus, renderers, components, ...common } = options;
+  const { filter, autoFocus, renderers, components, ...common } = options;
   const filled = useSyncExternalStore(slots.subscribe, slots.filled).split(" ");
   const slot = (name: string) => (filled.includes(name) ? <slot name={name} /> : undefined);
   return (
@@ -70,7 +76,7 @@ function Content({ shows, place, onNavigate, onShown, options, failures, slots }
       {shows === "room" && place && <Room {...place} {...{ onNavigate, autoFocus }} />}
       {shows === "chat" && (
         <Chat
-          {...{ place, onNavigate, onShown, filter, search, autoFocus }}
+          {...{ place, onNavigate, onShown, filter, autoFocus }}
           header={slot("header")}
           footer={slot("footer")}
           content={slot("content")}
@@ -82,11 +88,15 @@ function Content({ shows, place, onNavigate, onShown, options, failures, slots }
   );
 }
 
-function Failures({ channel, onChange }: NonNullable<Scene["failures"]>) {
-  const hasFailed = useHasFailed(channel);
+function Failures({ channel, onChange, onWaiting }: NonNullable<Scene["failures"]>) {
+  const [fate, isWaiting] = [useFate(channel), useWaiting(channel)];
   useEffect(() => {
-    onChange(hasFailed);
-    return () => onChange(false);
-  }, [hasFailed, onChange]);
+    onChange(fate);
+    return () => onChange(undefined);
+  }, [fate, onChange]);
+  useEffect(() => {
+    onWaiting?.(isWaiting);
+    return () => onWaiting?.(false);
+  }, [isWaiting, onWaiting]);
   return null;
 }

@@ -22,6 +22,7 @@ export class Controller implements Host {
   readonly element: HTMLElement;
   readonly kind: Kind;
   shownChannel: string | null = null;
+  hasHadMember = false;
   #page: Page;
   #container = Object.assign(document.createElement("div"), { className: "reset" });
   #root: Root | undefined;
@@ -29,10 +30,12 @@ export class Controller implements Host {
   #removal: ReturnType<typeof setTimeout> | undefined;
   /** The client of the last rendering that knew who is signed in. */
   #client: Starling | null = null;
+  /** Its member at that time, unless it is the app's own. */
+  #member: string | undefined;
   /** It takes precedence over the properties of a place, until one of those is set. */
   #chosen: Place | null | undefined;
-  /** What was open when a member went. It returns with their client, unless the page has set a place since. */
-  #left: { client: Starling; place: Place | null | undefined } | undefined;
+  /** What was open when a member went. It returns with them, unless the page has set a place since. */
+  #left: { member: string | undefined; place: Place | null | undefined } | undefined;
 
   constructor(element: HTMLElement, kind: Kind, page: Page) {
     [this.element, this.kind, this.#page] = [element, kind, page];
@@ -88,22 +91,25 @@ export class Controller implements Host {
 
   render(): void {
     const client = this.#page.clientOf(this);
-    if (client !== undefined && client !== this.#client) {
-      if (this.#client) this.#forget(this.#client);
-      if (client === this.#left?.client) this.place = this.#left.place;
-      this.#client = client;
+    const owner = this.#page.memberOf(client);
+    if (client !== undefined && (client !== this.#client || owner !== this.#member)) {
+      if (this.#client) this.#forget();
+      if (owner && owner === this.#left?.member) this.place = this.#left.place;
+      [this.#client, this.#member] = [client, owner];
+      this.hasHadMember = true;
     }
-    const { url, tokenUrl, getToken, client: _, channel, message, thread, reply, open, ...options } = this.#options;
+    const { url, tokenUrl, getToken, client: _, member, ...rest } = this.#options;
+    const { channel, message, thread, reply, open, ...options } = rest;
     this.#root?.render(<View host={this} page={this.#page} {...{ client, channel, options }} />);
   }
 
   /** Removes what the previous member has left on the screen. */
-  #forget(client: Starling): void {
+  #forget(): void {
     const channel = this.shownChannel;
     const place = this.place === undefined && channel ? { channel } : this.#chosen;
     this.#root?.render(null);
     this.place = undefined;
-    this.#left = { client, place };
+    this.#left = { member: this.#member, place };
     this.emit("starling-unread", { unread: 0, mentions: 0 });
   }
 
@@ -113,7 +119,7 @@ export class Controller implements Host {
       detail,
       bubbles: true,
       composed: true,
-      cancelable: type === "starling-error",
+      cancelable: type === "starling-error" || type === "starling-incoming",
     });
     return (this.element.isConnected || type !== "starling-sent" ? this.element : document).dispatchEvent(event);
   }

@@ -3,7 +3,6 @@
 import { fieldsOf } from "../check.js";
 
 const EVENTS = [
-  "online",
   "popstate",
   "turbo:render",
   "turbo:submit-end",
@@ -13,14 +12,10 @@ const EVENTS = [
   "htmx:after:history:push",
 ];
 
-/** Calls a function after each navigation, and when the user or the network returns, until the signal aborts. */
+/** Calls a function after each navigation, until the signal aborts. */
 export function onNavigation(navigated: () => void, signal: AbortSignal): void {
   const options = { signal, capture: true };
   for (const type of EVENTS) addEventListener(type, navigated, options);
-  addEventListener("pageshow", ({ persisted }) => persisted && navigated(), options);
-  addEventListener("visibilitychange", () => document.hidden || navigated(), options);
-  // Of two windows side by side, neither is hidden. Without `capture`, the page's fields don't count.
-  addEventListener("focus", navigated, { signal });
   for (const type of ["htmx:afterRequest", "htmx:after:request"]) {
     addEventListener(type, (event) => isGet(event) || navigated(), options);
   }

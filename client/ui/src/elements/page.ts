@@ -1,11 +1,10 @@
 // What all elements of a page share: their configuration, who is signed in, and one connection.
 
 import type { Starling } from "@starling/client";
-import type { Author } from "@starling/client/sharing";
+import { type Author, onReturn } from "@starling/client/sharing";
 import type { Place } from "../types.js";
 import { Account } from "./account.js";
 import { isPageLoading, onNavigation } from "./navigation.js";
-import { noteSignOut } from "./storage.js";
 import type { TokenSource } from "./token.js";
 import type { Configuration, ElementOptions } from "./types.js";
 
@@ -13,15 +12,13 @@ import type { Configuration, ElementOptions } from "./types.js";
 const LINGER_MS = 1_000;
 /** The events of one navigation cause one request. */
 const GATHER_MS = 20;
-const TOKEN_MS = 10_000;
 const RETRY_MS = 3_000;
 const MAX_RETRY_MS = 30_000;
-/** The longest time between two questions while a member is absent. */
-const MAX_ABSENT_MS = 5 * 60_000;
 const NEW_FUNCTION_MS = 1_000;
+const NO_TOKEN = "no token: set token-url, getToken or client";
 
 function missing(): never {
-  throw new Error("no token: set token-url, getToken or client");
+  throw new Error(NO_TOKEN);
 }
 
 function conflicting(): never {
@@ -45,21 +42,17 @@ const byPresence = (a: Host, b: Host) => Number(b.element.isConnected) - Number(
 export class Page {
   configuration: Configuration = {};
   /** Each element waits for a question of its own, so that it never shows the previous page's member. */
-  #hosts = new Map<Host, Author>();
+  #hosts = new Map<Host, Author | undefined>();
   /** It stays when its element goes. */
   #source: TokenSource | undefined;
+  #member: string | undefined;
   #account = new Account({
     source: () => this.#source ?? missing,
-    changed: () => {
-      this.#render();
-      this.#awaitReturn();
-    },
-    switched: () => this.#tabs?.postMessage("check"),
-    failed: (error) => this.#report(error, "connection"),
+    changed: () => this.#render(),
+    failed: (error, source) => this.#report(error, source),
   });
-  /** These exist while there is an element or a connection. */
+  /** It exists while there is an element or a connection. */
   #watching: AbortController | undefined;
-  #tabs: BroadcastChannel | undefined;
   #planned: { at: number; timer: Timer } | undefined;
   #restTimer: Timer | undefined;
   #removalTimer: Timer | undefined;
@@ -75,13 +68,14 @@ export class Page {
     const { url } = this.configuration;
     const isMoved = `${configuration.url ?? url}` !== `${url}`;
     this.configuration = { ...this.configuration, ...configuration };
-    if (isMoved && this.#account.client) void this.#account.signOut();
+    if (isMoved) this.#account.close();
+    if (isMoved) for (const host of this.#hosts.keys()) this.#hosts.set(host, undefined);
     if (isMoved || configuration.getToken) this.check();
     this.#update();
   }
 
   add(host: Host): void {
-    this.#hosts.set(host, this.#account.identity.ask());
+    this.#hosts.set(host, undefined);
     this.#watch();
     this.check();
   }
@@ -108,6 +102,10 @@ export class Page {
     this.#source = this.#first("client") ? undefined : (this.#first("getToken") ?? this.#tokenUrl() ?? before);
     // Templates create a new function with each rendering.
     if (this.#source !== before) this.check(typeof before === "function" ? NEW_FUNCTION_MS : GATHER_MS);
+    const member = this.#hosts.size > 0 ? this.#first("member") : this.#member;
+    if (member !== this.#member) this.check();
+    this.#member = member;
+    this.#account.client?.expect(member);
     if (!this.#source) this.#account.client?.disconnect();
     this.#render();
   }
@@ -116,21 +114,29 @@ export class Page {
   clientOf(host: Host): Starling | null | undefined {
     const given = host.own.client ?? this.#first("client");
     if (given) return given as Starling;
-    const [{ client, identity }, author] = [this.#account, this.#hosts.get(host)];
-    if (author === undefined || identity.standingOf(author) === "pending") return undefined;
-    return identity.state === "nobody" ? null : client;
+    const [{ client }, author] = [this.#account, this.#hosts.get(host)];
+    if (!client || author === undefined) return undefined;
+    const identity = client.getIdentity();
+    // A page that names its member can't be somebody else's.
+    const isNamed = identity.expected && client.status.signedIn;
+    if (identity.standingOf(author) === "pending" && !isNamed) return undefined;
+    return client.status.signedIn === false ? null : client.status.signedIn && client;
+  }
+
+  /** Returns the member of the elements' own client. */
+  memberOf(client: Starling | null | undefined): string | undefined {
+    const own = this.#account.client;
+    return client === own ? own?.getIdentity().member : undefined;
   }
 
   /** Whether somebody was signed in when the page last asked. */
   get hasMember(): boolean {
-    const { client, identity } = this.#account;
-    return client !== undefined && identity.state !== "nobody";
+    return Boolean(this.#account.client?.getIdentity().member);
   }
 
-  /** Whether all attempts to learn who is signed in have failed. */
+  /** Whether the latest attempt to learn who is signed in has failed. */
   get hasFailed(): boolean {
-    const { client, identity } = this.#account;
-    return client === undefined && identity.state === "unsure";
+    return this.#account.hasFailed;
   }
 
   /** Asks who is signed in, within a time. */
@@ -138,7 +144,7 @@ export class Page {
     const at = performance.now() + ms;
     if (!this.#watching || (this.#planned && this.#planned.at <= at)) return;
     this.#cancelCheck();
-    this.#planned = { at, timer: setTimeout(() => void this.#ask(), ms) };
+    this.#planned = { at, timer: setTimeout(() => this.#ask(), ms) };
   }
 
   signIn(): void {
@@ -148,15 +154,14 @@ export class Page {
 
   async signOut(): Promise<void> {
     this.#watch();
-    noteSignOut();
-    this.#tabs?.postMessage("sign-out");
-    await this.#signOutHere();
-  }
-
-  #signOutHere(): Promise<unknown> {
     this.#cancelCheck();
-    // Closing a client stores its plain messages as failed ones, so erasing comes last.
-    return Promise.all([this.#first("client")?.close(), this.#account.signOut()]);
+    const given = this.#first("client");
+    // An app's client of ed88f1f2 has no `signOut`.
+    const closed = given?.signOut?.() ?? given?.close();
+    const erased = this.#account.signOut(this.configuration.url);
+    this.#stopWaiting();
+    await erased;
+    await closed;
   }
 
   #first<Name extends keyof ElementOptions>(name: Name): ElementOptions[Name] {
@@ -175,29 +180,29 @@ export class Page {
     this.#planned = undefined;
   }
 
-  async #ask(): Promise<void> {
+  #ask(): void {
     const { url } = this.configuration;
     if (isPageLoading()) return; // It stays planned.
     this.#cancelCheck();
     if (this.#first("client")) return;
-    try {
-      if (!url) throw new Error("no gateway: call configure({ url })");
-      if (!this.#source) missing();
-      await this.#account.ask(url, { reason: "connect", signal: AbortSignal.timeout(TOKEN_MS) });
+    if (url && this.#source) {
+      const client = this.#account.open(url);
+      client.expect(this.#member);
+      client.recheck();
       this.#failures = 0;
-    } catch (cause) {
-      const error = cause instanceof Error ? cause : new Error("getToken has failed", { cause });
-      if (url && this.#source) this.#report(error, "token");
-      else if (this.#failures > 0) this.#report(error, "configure"); // At first, the page's script may be late.
-      this.check(Math.min(++this.#failures * RETRY_MS, MAX_RETRY_MS));
+      return this.#stopWaiting();
     }
+    // At first, the page's script may be late.
+    if (this.#failures > 0)
+      this.#report(new Error(url ? NO_TOKEN : "no gateway: call configure({ url })"), "configure");
+    this.check(Math.min(++this.#failures * RETRY_MS, MAX_RETRY_MS));
   }
 
-  /** The route may only be under maintenance, or the member may sign in elsewhere. So it asks, less and less often. */
-  #awaitReturn(): void {
-    const { absentSince } = this.#account;
-    if (absentSince === undefined) return;
-    this.check(Math.min(Math.max(RETRY_MS, (Date.now() - absentSince) / 2), MAX_ABSENT_MS));
+  /** Lets the new elements wait for the question that was just asked, and no longer. */
+  #stopWaiting(): void {
+    const current = this.#account.client?.getIdentity().author;
+    for (const [host, author] of this.#hosts) this.#hosts.set(host, author ?? current);
+    this.#render();
   }
 
   #render(): void {
@@ -217,8 +222,11 @@ export class Page {
     if (this.#watching) return;
     this.#watching = new AbortController();
     onNavigation(() => this.check(), this.#watching.signal);
-    this.#tabs = new BroadcastChannel("starling");
-    this.#tabs.onmessage = ({ data }) => (data === "sign-out" ? void this.#signOutHere() : this.check());
+    // Any other client asks by itself.
+    const stop = onReturn(
+      () => /^(idle|failed|closed)$/.test(this.#account.client?.status.phase ?? "idle") && this.check(),
+    );
+    this.#watching.signal.addEventListener("abort", () => stop?.());
     if (isPageLoading()) void this.#startAfterLoading();
   }
 
@@ -226,7 +234,7 @@ export class Page {
   async #startAfterLoading(): Promise<void> {
     while (isPageLoading()) await new Promise((resume) => setTimeout(resume, GATHER_MS));
     this.#render();
-    if (this.#planned) await this.#ask();
+    if (this.#planned) this.#ask();
   }
 
   #restSoon(): void {
@@ -242,7 +250,6 @@ export class Page {
     client?.disconnect();
     this.#cancelCheck();
     this.#watching?.abort();
-    this.#tabs?.close();
-    this.#watching = this.#tabs = undefined;
+    this.#watching = undefined;
   }
 }

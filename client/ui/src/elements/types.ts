@@ -4,6 +4,7 @@ import type { Starling, TokenRequest } from "@starling/client";
 import type {
   CommonOptions,
   Counts,
+  Incoming,
   Person,
   Place,
   PlaceholderState,
@@ -39,14 +40,14 @@ export interface ElementOptions extends CommonOptions {
   /** Takes the place of `tokenUrl`. */
   getToken?: GetToken;
   /** Takes the place of both. You connect and close it yourself. */
-  client?: Pick<Starling, "status" | "connect" | "close">;
+  client?: Pick<Starling, "status" | "connect" | "close"> & Partial<Pick<Starling, "signOut">>;
+  /** Whom the page is for. Another member's token then counts as nobody's. */
+  member?: string;
   /** Your own types of message. Other types are skipped. */
   renderers?: Readonly<Record<string, Render<RendererProps>>>;
   components?: Partial<Parts>;
   /** Chooses the rooms that a chat lists. */
   filter?: (room: RoomInfo) => boolean;
-  /** Whether a chat has a search field, if the gateway offers search. Default: true. */
-  search?: boolean;
   /** Puts the cursor into the composer at first. */
   autoFocus?: boolean;
   /** Keeps the unread count current while the page is hidden, such as for its title. Default: false. */
@@ -81,6 +82,8 @@ export interface StarlingEventMap {
   "starling-shown": CustomEvent<{ channel: string | null }>;
   "starling-sent": CustomEvent<SentMessage>;
   "starling-unread": CustomEvent<Counts>;
+  /** `preventDefault` keeps this tab from playing the sound. */
+  "starling-incoming": CustomEvent<Incoming>;
   "starling-toggle": CustomEvent<{ open: boolean }>;
   /** `preventDefault` keeps the error out of the console. */
   "starling-error": CustomEvent<{ error: Error; source: string }>;

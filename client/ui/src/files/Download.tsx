@@ -3,6 +3,7 @@ import type { Attachment } from "../check.js";
 import { Icon } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
 import { isFresh, type UsedAddress } from "./addresses.js";
+import { FileName } from "./FileName.js";
 
 /** Where a file is: at the gateway, or else at the app's address, if there is one. */
 export type Origin = UsedAddress | string | undefined;
@@ -28,7 +29,7 @@ export function Download(props: Props) {
     <SaveLink {...props} className="st-file" title={name}>
       <span className="st-thumbnail"><Icon name={isMissing ? "warning" : "file"} /></span>
       <span className="st-name">
-        <bdi className="st-cut" translate="no">{name}</bdi>{" "}
+        <FileName name={name} />{" "}
         <bdi className="st-small">{isMissing ? labels.fileMissing : labels.size(size)}</bdi>
       </span>
     </SaveLink>

@@ -24,7 +24,9 @@ export function boxOf({ width, height }: Attachment, maxHeight: number): CSSProp
   if (!width || !height) return undefined;
   const scale = Math.min(1, MAX_WIDTH / width, maxHeight / height);
   const [across, down] = [width, height].map((side) => Math.max(MIN_SIDE, Math.round(side * scale)));
-  return { width: across, aspectRatio: `${across} / ${down}` };
+  // A very wide or tall picture does not fill its box, and must not be cut off.
+  const fit = Math.min(width, height) * scale < MIN_SIDE ? "contain" : "cover";
+  return { width: across, aspectRatio: `${across} / ${down}`, "--st-fit": fit } as CSSProperties;
 }
 
 interface Props {

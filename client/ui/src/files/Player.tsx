@@ -4,6 +4,7 @@ import { Icon } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
 import { isFresh, type UsedAddress } from "./addresses.js";
 import { describe, Download, SaveLink } from "./Download.js";
+import { FileName } from "./FileName.js";
 import { isOnlySound, readerOf } from "./tracks.js";
 
 /** WebKit can report a frame a few milliseconds before its size. */
@@ -97,7 +98,7 @@ function Controls({ kind: Media, file, source, box, isHidden, onLoaded }: Contro
         onPause={({ currentTarget }) => void (isPlaying.current &&= currentTarget.error !== null)}
       />
       <SaveLink file={file} origin={source} className="st-caption" title={labels.download(labels.size(size))}>
-        <bdi className="st-cut" translate="no">{name}</bdi> <bdi className="st-small">{labels.size(size)}</bdi>
+        <FileName name={name} /> <bdi className="st-small">{labels.size(size)}</bdi>
         <Icon name="down" />
       </SaveLink>
     </div>

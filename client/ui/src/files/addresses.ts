@@ -3,6 +3,7 @@
 import type { Channel } from "@starling/client";
 import { fileAddress } from "@starling/client/files";
 import { useStarling, useStatus } from "@starling/client/react";
+import { backoff } from "@starling/client/sharing";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { type Attachment, fieldsOf } from "../check.js";
 import { useOptions, useStable } from "../state/context.js";
@@ -56,7 +57,7 @@ async function outlastOutage(url: string, signal: AbortSignal): Promise<boolean>
   for (let failures = 0; !signal.aborted; failures++) {
     const response = await fetch(url, { headers: { Range: "bytes=0-0" }, cache: "no-store", signal }).catch(() => {});
     if (response && response.status < 500 && response.status !== 429) return failures > 0;
-    const waitMs = Math.min(MAX_PROBE_MS, FIRST_PROBE_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+    const waitMs = backoff(failures, FIRST_PROBE_MS, MAX_PROBE_MS, 0.5);
     await new Promise((resume) => setTimeout(resume, waitMs));
   }
   return false;

@@ -1,6 +1,6 @@
 // Prepares a picture for sending: without its location, and with a small preview.
 
-import { type Format, formatOf, HEAD_BYTES, removeMetadata } from "./metadata.js";
+import { type Cleaned, removeLocation } from "@starling/client/files";
 
 export interface Photo {
   /** What to upload. */
@@ -19,36 +19,28 @@ const PREVIEW_PIXELS = 640;
 let queue: Promise<unknown> = Promise.resolve();
 
 /**
- * Removes the metadata of a JPEG, PNG, WebP, HEIC or AVIF picture, except its orientation and
- * colours, and makes a preview. The first bytes decide the format. Other files stay as they are,
- * including videos, TIFF and raw photos. It only rejects if a picture's bytes cannot be read.
+ * Removes a file's location, and makes a preview if it is a picture. It only rejects if the bytes cannot be read.
  */
 export async function preparePhoto(file: File): Promise<Photo> {
-  // The upload reports a file that cannot be read at all.
-  const format = await bytesOf(file.slice(0, HEAD_BYTES)).then(formatOf, () => undefined);
-  if (!format) return { file };
-  const photo = queue.then(() => prepare(file, format));
+  const cleaned = await removeLocation(file);
+  if (!cleaned.format) return { file: cleaned.file };
+  const photo = queue.then(() => prepare(cleaned));
   queue = photo.then(() => undefined, () => undefined);
   return photo;
 }
 
-const bytesOf = async (blob: Blob) => new Uint8Array(await blob.arrayBuffer());
-
-async function prepare(original: File, format: Format): Promise<Photo> {
-  const clean = removeMetadata(await bytesOf(original), format);
-  const { name, type, lastModified } = original;
-  const file = clean ? new File([clean.bytes], name, { type, lastModified }) : original;
+async function prepare({ file, format, isClean, mayMove }: Cleaned<File>): Promise<Photo> {
   const picture = await decode(file);
   if (!picture) return { file };
   try {
     const { width, height } = picture;
     // WebP keeps transparency, which photos lack. A browser that cannot write WebP writes PNG.
     const encoding = format === "jpeg" || format === "heic" ? "image/jpeg" : "image/webp";
-    const photo = { file: clean ? file : await encodeAgain(picture, original, encoding), width, height };
+    const photo = { file: isClean ? file : await encodeAgain(picture, file, encoding), width, height };
     const scale = Math.min(1, PREVIEW_PIXELS / Math.max(width, height));
     // Most browsers cannot show HEIC, so their users only see the preview.
     const isNeeded = format === "heic";
-    if (!isNeeded && (scale === 1 || clean?.mayMove)) return photo;
+    if (!isNeeded && (scale === 1 || mayMove)) return photo;
     const preview = await encode(picture, scale, encoding, 0.8);
     return preview && (isNeeded || preview.size < photo.file.size) ? { ...photo, preview } : photo;
   } finally {

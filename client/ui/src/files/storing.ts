@@ -1,4 +1,4 @@
-// Uploads a file to the gateway: a photo without its location, and with a preview.
+// Uploads a file to the gateway: without its location, and a photo with a preview.
 
 import { uploadFile } from "@starling/client/files";
 import { type Attachment, fieldsOf, MAX_NAME } from "../check.js";
@@ -6,16 +6,20 @@ import type { AllLabels } from "../labels.js";
 import type { UploadContext } from "../options.js";
 import type { Session } from "../state/session.js";
 
-export async function store({ client }: Session, original: File, context: UploadContext): Promise<Attachment> {
+export async function store(
+  { client }: Session, original: File, context: UploadContext, keepLocation = false,
+): Promise<Attachment> {
   const { signal, onProgress } = context;
   const channel = client.channel(context.channel);
   // Offline, the import would fail, and browsers remember that.
   await whenOnline(client, signal);
-  const { file, preview, ...size } = await (await import("./photo.js")).preparePhoto(original);
+  const { file: clean, preview, ...size } = await (await import("./photo.js")).preparePhoto(original);
+  const file = keepLocation ? original : clean;
   const total = file.size + (preview?.size ?? 0) || 1;
   const report = (share: number) => onProgress(share * file.size / total);
   // Gateways accept longer names than a payload does. The end has the extension.
-  const stored = await uploadFile(channel, file, { name: file.name.slice(-MAX_NAME), signal, onProgress: report });
+  const name = file.name.slice(-MAX_NAME);
+  const stored = await uploadFile(channel, file, { name, signal, onProgress: report, keepLocation });
   // Without a preview, lists show the picture itself.
   const small = preview && await uploadFile(channel, preview, { name: "preview", signal }).catch(() => undefined);
   signal.throwIfAborted();
@@ -38,13 +42,10 @@ function whenOnline(client: Session["client"], signal: AbortSignal): Promise<voi
 
 /** Returns the words for the gateway's refusal of a file, if trying again would not help. */
 export function refusalOf(error: unknown, labels: AllLabels): string | undefined {
-  const { code, message, limitBytes } = fieldsOf(error);
-  // Gateways of 86969ebb only name the limit in their message.
-  const limit = typeof limitBytes === "number"
-    ? labels.size(limitBytes)
-    : /limit of ([\d.]+ \w+)/.exec(String(message))?.[1];
+  const { code, limitBytes } = fieldsOf(error);
   switch (code) {
-    case "too_large": return limit ? labels.tooLarge(limit) : labels.fileTooLarge;
+    case "too_large":
+      return typeof limitBytes === "number" ? labels.tooLarge(labels.size(limitBytes)) : labels.fileTooLarge;
     case "quota_exceeded": return labels.noSpace;
     case "forbidden": return labels.because(labels.notUploaded, labels.forbidden);
     default: return undefined;

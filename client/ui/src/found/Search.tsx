@@ -1,5 +1,7 @@
 import { useSearch, useStarling, useStatus } from "@starling/client/react";
-import { forwardRef, type KeyboardEvent, type RefObject, useImperativeHandle, useRef, useState } from "react";
+import {
+  forwardRef, type KeyboardEvent, type RefObject, useEffect, useImperativeHandle, useRef, useState,
+} from "react";
 import type { ChatOptions, Place, RoomInfo, StyleProps } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { Icon, IconButton } from "../parts/Icon.js";
@@ -20,6 +22,8 @@ import { FoundRooms, useFoundRooms } from "./FoundRooms.js";
 /** A gateway takes 1,000 bytes. */
 const MAX_QUERY = 300;
 const PAGE = 20;
+/** Gateways only report edits and deletions in the open room, so the results are loaded again this often. */
+const REFRESH_MS = 30_000;
 
 interface OwnProps {
   /** Only searches the messages of this room. Default: the titles and messages of all rooms. */
@@ -118,7 +122,13 @@ function Results({ query, handle, channel, selected, filter }: ResultsProps) {
   const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
   const list = useSearch<Events>(query, { channel, limit: PAGE });
   const found = useFoundRooms(channel ? "" : query);
-  useImperativeHandle(handle, () => ({ refresh: () => list.loading || list.reload() }));
+  const refresh = useStable(() => (list.loading ? undefined : list.reload()));
+  useImperativeHandle(handle, () => ({ refresh }));
+  const hasEntries = list.entries.length > 0;
+  useEffect(() => {
+    const timer = hasEntries ? setInterval(refresh, REFRESH_MS) : undefined; // A hidden page waits with the request.
+    return () => clearInterval(timer);
+  }, [hasEntries, list.query, refresh]);
   const [isListed, { renderers = {} }] = [useFilter(filter), useOptions()];
   const roomOf = useRoomsOf(list.entries.map((message) => message.channel));
   // A result must lead to something that its room shows. A room has no title until it is loaded.
@@ -160,7 +170,7 @@ function Results({ query, handle, channel, selected, filter }: ResultsProps) {
       </div>
       <FoundList
         label={labels.searchResults} messages={messages} roomOf={roomOf} selected={selected}
-        onEnd={list.loadMore} start={start}
+        onEnd={list.loadMore} onOpen={refresh} start={start}
         excerptOf={({ payload }) => <Excerpt payload={payload} query={list.query} />}
       >
         {state()}

@@ -1,10 +1,15 @@
-// Finds the words of a query in a text, as gateways do. gateway/base/words explains the rules, and has the test cases.
+// Finds the words of a query in a text, as gateways do. gateway/words explains the rules, and has the test cases.
 
 /** The start and the end of a part of a text. */
 export type Range = [start: number, end: number];
 
 /** A character with those that combine with it: marks, Korean vowels and finals, and narrow Japanese voicing. */
 const LETTER = /.[\p{M}\u1160-\u11ff\uff9e\uff9f]{0,30}/gsu;
+const [HEX, PERCENT] = [/[\da-fA-F]/.source, "%(?:25)*"];
+const NEXT = `(?:${PERCENT}[89abAB]${HEX})`;
+/** The code of one character in an address, which may have been encoded again. */
+const ESCAPE = `${PERCENT}(?:[0-7]${HEX}|[cdCD]${HEX}${NEXT}|[eE]${HEX}${NEXT}{2}|[fF][0-4]${NEXT}{3})`;
+const ESCAPE_OR_LETTER = new RegExp(`${ESCAPE}|${LETTER.source}`, "gsu");
 /** Includes the optional vowels of Hebrew and Arabic, and invisible characters in words. */
 const ACCENT = /(?=[\u0300-\u036f\u0591-\u06ed])\p{Mn}|[\u0640\p{Cf}\p{VS}]/gu;
 /** Each is followed by its usual form. */
@@ -38,17 +43,29 @@ function foldLetter(letter: string): string {
   return lower.replace(ACCENT, "").replace("æ", "ae").replace("œ", "oe").replace(/./gu, plain).normalize();
 }
 
+export const foldText = (text: string) => text.replace(LETTER, foldLetter);
+
 /** A folded text or word, and where in the original each of its code units comes from. */
 interface Folded {
   text: string;
   origins: Range[];
 }
 
-function fold(original: string): Folded {
+function decode(letter: string): string {
+  try {
+    const codes = letter.replace(/%(?:25)+(?=[\da-f]{2})/gi, "%");
+    return (/^%[\da-f]/i.test(codes) ? decodeURIComponent(codes) : letter).replace("\u200b", " ");
+  } catch {
+    return " "; // UTF-8 has no such character.
+  }
+}
+
+/** With `decodes`, it replaces the codes in addresses, and zero-width spaces. */
+function fold(original: string, decodes = false): Folded {
   let text = "";
   const origins: Range[] = [];
-  for (const { 0: letter, index } of original.matchAll(LETTER)) {
-    text += foldLetter(letter);
+  for (const { 0: letter, index } of original.matchAll(decodes ? ESCAPE_OR_LETTER : LETTER)) {
+    text += foldLetter(decodes ? decode(letter) : letter);
     while (origins.length < text.length) origins.push([index, index + letter.length]);
   }
   return { text, origins };
@@ -107,11 +124,11 @@ function split({ text, origins }: Folded, reading: Reading) {
 
 /** Returns where each word of a query is in a text. Of the query's two readings, it takes the one that finds more. */
 export function matchesIn(text: string, query: string): Range[][] {
-  const [folded, asked] = [fold(text), fold(query)];
-  const words = [
+  const asked = fold(query);
+  const words = [fold(text), ...(/[%\u200b]/.test(text) ? [fold(text, true)] : [])].flatMap((folded) => [
     ...split(folded, { isJoined: false, isQuery: false }),
     ...split({ ...folded, text: folded.text.replace(UNITS, "/") }, { isJoined: true, isQuery: false }),
-  ];
+  ]);
   const find = (wanted: string) =>
     words.flatMap(({ text: word, origins, starts }) =>
       starts

@@ -14,6 +14,7 @@ export const labels: AllLabels = {
   chooseRoom: "اختر محادثة",
   noPreview: "لا توجد رسائل بعد",
   otherMessage: "رسالة جديدة",
+  draft: "مسودة",
   unread: (count) => `غير المقروءة: ${number(count)}`,
   back: "الرجوع إلى المحادثات",
   settings: "الإعدادات",
@@ -22,6 +23,9 @@ export const labels: AllLabels = {
   muted: "مكتومة",
   hide: "إخفاء حتى الرسالة التالية",
   unhide: "إظهار في القائمة",
+  markUnread: "تحديد كغير مقروءة",
+  soundOff: "إيقاف كل الأصوات",
+  soundOn: "تشغيل الأصوات",
   hiddenRooms: "المحادثات المخفية",
   noHiddenRooms: "لا توجد محادثات مخفية.",
   members: "الأعضاء",
@@ -31,6 +35,7 @@ export const labels: AllLabels = {
   openChat: "فتح المحادثة",
   closeChat: "إغلاق المحادثة",
   signedOut: "سجّل الدخول لبدء المحادثة.",
+  sessionEnded: "انتهت جلستك. سجّل الدخول مرة أخرى للمتابعة.",
   chatFailed: "يتعذّر تحميل المحادثة الآن.",
 
   mentions: "الإشارات",
@@ -131,6 +136,10 @@ export const labels: AllLabels = {
   thread: "سلسلة الردود",
   closeThread: "إغلاق السلسلة",
   replyInThread: "الرد في سلسلة",
+  quote: "اقتباس",
+  quoted: "رسالة مقتبسة",
+  removeQuote: "إزالة الاقتباس",
+  backToReply: "العودة إلى الرد",
   replies: (count) =>
     plural(count, {
       one: "رد واحد",
@@ -159,6 +168,7 @@ export const labels: AllLabels = {
 
   sending: "لم تُرسل بعد",
   notSent: "لم يتم الإرسال",
+  notConfirmed: "لم يتم تأكيد الإرسال",
   notChanged: "لم يتم التعديل",
   notDeleted: "لم يتم الحذف",
   because: (outcome, reason) => `${outcome}: ${sentence(reason)}`,

@@ -1,4 +1,4 @@
-import { memo, type ReactNode, useEffect, useRef, useState } from "react";
+import { memo, type ReactNode, useContext, useEffect, useRef, useState } from "react";
 import { type Content, textOf } from "../check.js";
 import type { ChatMessage, Place, RendererProps } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
@@ -18,7 +18,8 @@ import { Editor } from "../writing/Editor.js";
 import { discardFiles, type List, send, type Writer } from "../writing/sending.js";
 import { Unsent } from "../writing/Unsent.js";
 import { placeOfMessage } from "./lists.js";
-import { MessageBody } from "./MessageBody.js";
+import { MessageBody, TargetContext } from "./MessageBody.js";
+import { hasQuote, Quote, QuotingContext } from "./Quote.js";
 import { Reactions, Toolbar } from "./Reactions.js";
 
 const NOTE_MS = 3_000;
@@ -63,9 +64,11 @@ export const Message = memo(function Message(props: Props) {
   const replies = place.thread ? 0 : item.counts?.message ?? 0;
   const thread = { ...place, thread: item.mid };
   const mayAnswer = Boolean(item.mid) && may("publish");
+  const quote = useContext(QuotingContext)?.quote;
+  const mayQuote = Boolean(quote) && mayAnswer && !item.deleted;
   const mayReact = reactions && mayAnswer;
   const mayDelete = !item.mid || (deletions && (may("delete") || (item.own && may("publish"))));
-  const body = <Body {...rendered} />;
+  const body = <TargetContext.Provider value={Boolean(isTarget)}><Body {...rendered} /></TargetContext.Provider>;
   const edit = () => onEditing(item.key);
 
   function endEditing() {
@@ -77,6 +80,7 @@ export const Message = memo(function Message(props: Props) {
     <>
       <Author item={item} isGrouped={isGrouped} />
       {isGrouped && wasVisited && item.mid && <span className="st-gutter" aria-live="off"><Time ts={item.ts} /></span>}
+      {hasQuote(item) && <Quote channel={channel} item={item} />}
       {isEditing && (
         <Editor
           slot={slot} message={item} unsaved={failure?.content} isAsked={props.isEditing} onSave={save}
@@ -110,6 +114,7 @@ export const Message = memo(function Message(props: Props) {
       )}
       {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
         <Toolbar {...{ channel, item, writer, mayReact, row }}>
+          {mayQuote && <IconButton icon="quote" label={labels.quote} onClick={() => quote?.(item)} />}
           {threads && mayAnswer && !place.thread && (
             <PlaceLink
               className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}
@@ -130,7 +135,7 @@ export const Message = memo(function Message(props: Props) {
     <div
       ref={row} className="st-message" role="article" tabIndex={isTabStop ? 0 : -1} data-own={item.own}
       data-mid={item.mid} data-grouped={isGrouped} data-status={item.status} data-target={isTarget}
-      part={item.own ? "message own" : "message"} data-layout={layout}
+      part={item.own ? "message own" : "message"} data-layout={layout} data-quotable={mayQuote}
       onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
     >
       <Boundary source="message" input={item} fallback={<Unreadable />}>

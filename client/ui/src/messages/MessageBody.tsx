@@ -1,4 +1,4 @@
-import { useMemo, useRef, useState } from "react";
+import { createContext, useContext, useMemo, useRef, useState } from "react";
 import { fieldsOf, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js";
 import { Files } from "../files/Files.js";
 import type { ChatMessage, RendererProps } from "../options.js";
@@ -11,6 +11,9 @@ import { withMentionable } from "../text/mentions.js";
 const FOLD_PX = 400;
 /** Of a folded text, the page has about this many lines, and at most MAX_TEXT characters. */
 const FOLDED_LINES = 50;
+
+/** Whether the user has followed a link to the message. What they look for may be in its last line. */
+export const TargetContext = createContext(false);
 
 /** The renderer of the type `message`: its text and its files. */
 export function MessageBody({ channel, message }: RendererProps) {
@@ -32,7 +35,8 @@ function Text({ text, message }: { text: string; message: ChatMessage }) {
   const { state, items } = fieldsOf(message.payload);
   const ref = useRef<HTMLDivElement>(null);
   const [isLong, setLong] = useState(false);
-  const [isUnfolded, setUnfolded] = useState(false);
+  const isTarget = useContext(TargetContext);
+  const [isUnfolded, setUnfolded] = useState(isTarget && text.length <= MAX_TEXT);
   // What the user watches growing does not fold. A member can claim the state, but not make it grow.
   const [firstText] = useState(text);
   if (state === "open" && !message.rev && text !== firstText && !isUnfolded) setUnfolded(true);
@@ -53,7 +57,7 @@ function Text({ text, message }: { text: string; message: ChatMessage }) {
   const isCut = text.length > MAX_TEXT || start.length > FOLDED_LINES;
   const shown = isCut && !isUnfolded ? start.join("\n") : text;
   const mentions = useMemo(
-    () => (shown.includes("@") ? withMentionable(shown, mentionsOf(message), mentionable) : undefined),
+    () => (/[@＠]/.test(shown) ? withMentionable(shown, mentionsOf(message), mentionable) : undefined),
     [shown, message.payload, mentionable]);
   const canFold = isCut || (mayBeLong && isLong);
   // The end of an open message counts as an edit. Only a check keeps members from imitating its payload.

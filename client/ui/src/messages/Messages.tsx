@@ -1,11 +1,12 @@
 import { useStarling, useStatus } from "@starling/client/react";
-import { Fragment, type MouseEvent, type ReactNode, useContext, useEffect, useMemo, useRef } from "react";
+import { Fragment, type MouseEvent, type ReactNode, useContext, useEffect, useMemo, useRef, useState } from "react";
 import { fieldsOf, NOTICES, summaryOf, textOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
+import { dayOf, useToday } from "../parts/clock.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
-import { Day, dayOf } from "../parts/Time.js";
+import { Day } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
 import { MentionedContext, useLabels, useLayout } from "../state/context.js";
 import { useSession } from "../state/current.js";
@@ -18,6 +19,7 @@ import { Message } from "./Message.js";
 import { useMissed, useReading, useReadMention, useUnreadLine } from "./reading.js";
 import { continues, has, indexOf, rowsOf } from "./rows.js";
 import { Scroller } from "./Scroller.js";
+import type { Trail } from "./trail.js";
 import { useWindow } from "./window.js";
 
 /** Of messages that arrive at once, a screen reader that is away from the end hears this many. */
@@ -38,20 +40,27 @@ export interface MessagesProps {
   /** The key of the message that is being edited. */
   editing: string | undefined;
   onEditing: (key: string | undefined) => void;
+  /** Makes a message the target, because it is not loaded. */
+  onSeek: (mid: string) => void;
+  trail: Trail;
   /** What follows the last message. */
   children?: ReactNode;
 }
 
 /** The scrollable list of a room or a thread. */
 export function Messages(props: MessagesProps) {
-  const { list, place, target, unread, onUnread, onLatest, editing, onEditing, children } = props;
+  const { list, place, target, unread, onUnread, onLatest, editing, onEditing, trail, children } = props;
+  const { step, back } = trail;
+  /** Whether a quote has led to the target, and not a link. */
+  const [isDetour] = useState(target !== undefined && step?.mid === target);
   const labels = useLabels();
+  useToday(); // In another zone, days begin at other messages.
   const scroller = useRef<Scroller>(null);
   const [items, markNotices] = useWithNotices(place.thread ? null : place.channel, list);
   const rows = useMemo(() => rowsOf(items), [items]);
   const {
     start, end, hasLatest, follows, isSettled, lacksTarget, adjustSoon, jumpToEnd, seek, resumeAt,
-  } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) });
+  } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) || isDetour });
   const { edge, isReading, mayMark } = useReading(list, place, hasLatest && follows);
   useReadMention(list, mayMark ? rows[indexOf(rows, "mid", target)] : undefined, edge);
   const mentioned = useContext(MentionedContext);
@@ -65,8 +74,20 @@ export function Messages(props: MessagesProps) {
   const { followed } = useSession();
   useEffect(() => followed.subscribe(() => {
     const mid = followed.get()?.[place.thread ? "reply" : "message"];
-    if (mid === target && indexOf(rows, "mid", mid) >= 0) seek({ mid, takesFocus: false });
+    if (!mid || (mid !== target && mid !== place.message)) return;
+    if (indexOf(rows, "mid", mid) >= 0) seek({ mid, takesFocus: false });
+    else if (!list.loading) props.onSeek(mid);
   }));
+
+  useLayout(() => {
+    if (indexOf(rows, "mid", step?.mid) >= 0) seek({ mid: step?.mid, takesFocus: true });
+  }, [step]);
+  // A reader who has come to the end needs no way back.
+  const followedBefore = useRef(true);
+  useEffect(() => {
+    if (follows && !followedBefore.current) trail.end();
+    followedBefore.current = follows;
+  });
 
   const last = rows.at(-1);
   const written = last?.status === "sending" && !last.mid ? last.key : undefined;
@@ -87,6 +108,12 @@ export function Messages(props: MessagesProps) {
   }
 
   const shown = rows.slice(start, end);
+  // Otherwise, the editor of a message far above would take the focus whenever the reader gets there.
+  useLayout(() => {
+    if (editing && !shown.some(({ key }) => key === editing)) onEditing(undefined);
+  }, [editing]);
+  const highlighted = step?.mid ?? (unread || isDetour ? undefined : target);
+  const toEnd = missed.length > 0 ? labels.newMessages(missed.length) : labels.latest;
   const tabStop = shown.findLast(({ type }) => type !== "notice");
   return (
     <div className="st-list">
@@ -112,7 +139,7 @@ export function Messages(props: MessagesProps) {
           const previous = rows[start + i - 1];
           const isNewDay = previous ? dayOf(previous.ts) !== dayOf(item.ts) : !place.thread;
           const isFirstUnread = has(item, "mid", list.firstUnread ?? unread);
-          const common = { isTarget: !unread && has(item, "mid", target), isTabStop: item === tabStop };
+          const common = { isTarget: has(item, "mid", highlighted), isTabStop: item === tabStop };
           return (
             <Fragment key={item.key}>
               {isNewDay && <div className="st-divider"><Day ts={item.ts} /></div>}
@@ -142,9 +169,10 @@ export function Messages(props: MessagesProps) {
       {!follows && (
         <button
           type="button" className="st-button st-jump" data-new={missed.length > 0}
-          onClick={list.newer ? onLatest : jumpToEnd}
+          onClick={back ?? (list.newer ? onLatest : jumpToEnd)}
         >
-          <Icon name="down" /><span>{missed.length > 0 ? labels.newMessages(missed.length) : labels.latest}</span>
+          <Icon name="down" />
+          <span>{back ? labels.backToReply : toEnd}</span>
         </button>
       )}
     </div>
@@ -198,9 +226,10 @@ function Run({ count, isTarget, isTabStop, onMore }: RunProps) {
 }
 
 function Nothing({ list, inThread }: { list: List; inThread: boolean }) {
-  const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
+  const [labels, client, { phase, signedIn }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
   const of = inThread ? "thread" : "room";
-  if (phase === "closed") return null;
+  // The composer says why there is nothing.
+  if (phase === "closed" || (signedIn === false && phase !== "failed")) return null;
   if (phase === "failed") {
     return <State of={of} state="failed" text={labels.roomFailed} onRetry={() => client.connect()} />;
   }

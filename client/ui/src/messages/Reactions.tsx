@@ -1,5 +1,5 @@
 import { type ReactNode, type RefObject, useEffect, useMemo, useState } from "react";
-import { textOf } from "../check.js";
+import { usualEmoji } from "../check.js";
 import type { ChatMessage } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
@@ -11,7 +11,7 @@ import type { Session } from "../state/session.js";
 import { track } from "../writing/changes.js";
 import { EmojiPicker } from "../writing/EmojiPicker.js";
 import type { Writer } from "../writing/sending.js";
-import { isReaction, tally } from "./tally.js";
+import { emojiOf, isReaction, tally } from "./tally.js";
 
 const FAVORITES = ["👍", "❤️", "😄", "🎉", "👀", "🙏"];
 
@@ -26,7 +26,7 @@ interface Props {
 
 /** Adds this person's reaction to a message, or takes it back. */
 function toggle(session: Session, { channel, item, writer }: Props, emoji: string) {
-  const own = item.related.filter((event) => event.own && isReaction(event) && textOf(event) === emoji);
+  const own = item.related.filter((event) => event.own && isReaction(event) && emojiOf(event) === usualEmoji(emoji));
   if (own.length === 0) writer.send("reaction", { text: emoji }, { about: item.mid });
   for (const reaction of own) {
     const [{ mid }, request] = [reaction, writer.delete(reaction)];

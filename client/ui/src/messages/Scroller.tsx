@@ -80,7 +80,8 @@ export class Scroller extends Component<Props> {
   override componentDidUpdate(_props: Props, _state: unknown, focus: [row: HTMLElement, top: number] | null) {
     this.#findRows();
     const moved = this.#settle(this.props.hasLatest);
-    if (focus && !focus[0].isConnected) {
+    // With Preact, `center` may already have given the focus to another row.
+    if (focus && !focus[0].isConnected && !this.#content.current?.contains(focused())) {
       const rows = this.#rows.filter((row) => row.matches(".st-message"));
       rows[indexAt(rows, focus[1] + moved)]?.focus({ preventScroll: true });
     }

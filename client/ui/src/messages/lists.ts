@@ -23,8 +23,11 @@ export function placeOfMessage(channel: string, { mid, about }: { mid?: string; 
   return about ? { channel, message: about, thread: about, reply: mid } : { channel, message: mid };
 }
 
-/** Returns the messages of a room or a thread. Offline, it begins with those that it had before. */
-export function useList(channel: string, options: { thread?: string; around?: string }): List {
+/**
+ * Returns the messages of a room or a thread. Offline, it begins with those that it had before. Sending takes a list
+ * to its end, so another `visit` starts a new one `around` the same message.
+ */
+export function useList(channel: string, options: { thread?: string; around?: string; visit?: number }): List {
   const { remembered, shown } = useSession();
   const types = ["message", "notice", ...Object.keys(useOptions().renderers ?? {})];
   const list = useMessages<Events>(channel, { types, related: RELATED, ordered: true, ...options });

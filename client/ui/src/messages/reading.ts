@@ -1,5 +1,6 @@
 // What the reader of a list has seen.
 
+import { isInFront, onFront } from "@starling/client/sharing";
 import { type RefObject, useEffect, useRef, useState } from "react";
 import { fieldsOf, mentionsOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
@@ -8,15 +9,15 @@ import { useOptions } from "../state/context.js";
 import { useMe, useSession } from "../state/current.js";
 import { keyOf } from "../state/session.js";
 import { enlist } from "../state/store.js";
-import { watchedOf } from "../state/watched.js";
+import { inViewOf, watchedOf } from "../state/watched.js";
 import type { List } from "../writing/sending.js";
 
 /** No event tells that a style has hidden or revealed a list. */
 const LOOK_MS = 500;
 
 /** A closed popup often keeps its place, and is only transparent, invisible or scaled to nothing. */
-function canBeSeen(element: Element | null): boolean {
-  if (document.hidden || !element?.getBoundingClientRect().height) return false;
+function canBeSeen(client: object, element: Element | null): boolean {
+  if (!isInFront(client) || !element?.getBoundingClientRect().height) return false;
   // Radix hides everything behind its dialogs except live regions, so ask the list's neighbour.
   if (isBehindModal(element.closest("[role=log]")?.previousElementSibling ?? element)) return false;
   if (isBehindBackdrop(element.closest("[role=log]") ?? element)) return false;
@@ -51,31 +52,34 @@ function isBehindBackdrop(list: Element): boolean {
 
 /** Marks a list as read while its end can be seen. `edge` is the ref for an element there. */
 export function useReading(list: List, place: Place, isAtEnd: boolean) {
-  const [watched, { markRead = true }] = [watchedOf(useSession().client), useOptions()];
+  const [{ client }, { markRead = true }] = [useSession(), useOptions()];
+  const watched = watchedOf(client);
   const edge = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
   const [isHidden, setHidden] = useState(false);
   useEffect(() => {
     const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
     if (edge.current) observer.observe(edge.current);
-    const update = () => setHidden(!canBeSeen(edge.current));
+    const update = () => setHidden(!canBeSeen(client, edge.current));
     const timer = setInterval(update, LOOK_MS);
-    document.addEventListener("visibilitychange", update);
+    const stop = onFront(client, update);
     update();
     return () => {
       observer.disconnect();
       clearInterval(timer);
-      document.removeEventListener("visibilitychange", update);
+      stop();
     };
-  }, []);
+  }, [client]);
 
   const mayMark = markRead && !isHidden;
-  const isReading = mayMark && isAtEnd && isInView;
+  const isSeen = !isHidden && isAtEnd && isInView;
+  const isReading = markRead && isSeen;
   const key = keyOf(place);
+  useEffect(() => (isSeen ? enlist(inViewOf(client), key) : undefined), [client, key, isSeen]);
   useEffect(() => (isReading ? enlist(watched, key) : undefined), [watched, key, isReading]);
   // After each rendering, because a type that the list skips only changes the inbox.
   useEffect(() => {
-    if (isReading && canBeSeen(edge.current)) list.markRead();
+    if (isReading && canBeSeen(client, edge.current)) list.markRead();
   });
   return { edge, isReading, mayMark };
 }
@@ -91,7 +95,9 @@ export function useReadMention(
   const mid = isNamed && channel?.offers("mentions") ? target?.mid : undefined;
   useEffect(() => {
     // If that fails, the mention stays marked.
-    if (mid && canBeSeen(edge.current)) channel?.markRead(mid, { about: target?.about }).catch(() => {});
+    if (mid && channel && canBeSeen(channel.client, edge.current)) {
+      channel.markRead(mid, { about: target?.about }).catch(() => {});
+    }
   }, [channel, mid]);
 }
 
@@ -121,12 +127,13 @@ export function useUnreadLine(mid: string | undefined) {
 }
 
 /**
- * Returns the message at which a room's list begins: that of its place, or the first unread one after
- * `onUnread`. A new list can't tell which that was, because the room has been marked as read by then.
+ * Returns the message at which a room's list begins: that of its place, that of `onSeek`, or the first unread one
+ * after `onUnread`. A new list can't tell which that was, because the room has been marked as read by then.
  */
 export function useStart(message: string | undefined) {
-  const [chosen, setChosen] = useState<{ after: string | undefined; mid: string | undefined }>();
+  const [chosen, setChosen] = useState<{ after: string | undefined; mid?: string; unread?: string; visit?: number }>();
   if (chosen && chosen.after !== message) setChosen(undefined);
-  const onUnread = (mid: string | undefined) => setChosen({ after: message, mid });
-  return { target: chosen?.mid ?? message, unread: chosen?.mid, onUnread };
+  const onUnread = (mid: string | undefined) => setChosen({ after: message, mid, unread: mid });
+  const onSeek = (mid: string) => setChosen({ after: message, mid, visit: (chosen?.visit ?? 0) + 1 });
+  return { target: chosen?.mid ?? message, visit: chosen?.visit, unread: chosen?.unread, onUnread, onSeek };
 }

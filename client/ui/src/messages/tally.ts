@@ -1,6 +1,6 @@
 // Counts the reactions to a message. All limits favor the earlier ones, so none is ever pushed out.
 
-import { isEmoji, textOf } from "../check.js";
+import { isEmoji, textOf, usualEmoji } from "../check.js";
 import type { ChatMessage } from "../options.js";
 
 const MAX_COUNTED = 1_000;
@@ -9,6 +9,7 @@ const MAX_KINDS = 30;
 const MAX_BEGUN = 20;
 
 export const isReaction = ({ type, status }: ChatMessage): boolean => type === "reaction" && status !== "failed";
+export const emojiOf = (reaction: ChatMessage): string => usualEmoji(textOf(reaction) ?? "");
 
 /**
  * Returns the reactions by emoji, each member's once, also if a modified client repeats one. Own ones are
@@ -20,7 +21,7 @@ export function tally(related: readonly ChatMessage[]): [emoji: string, reaction
   let counted = 0;
   for (const reaction of related.filter(isReaction)) {
     const { from, own } = reaction;
-    const emoji = textOf(reaction) ?? "";
+    const emoji = emojiOf(reaction);
     if (counted >= MAX_COUNTED && !own) continue;
     let byMember = kinds.get(emoji);
     if (!byMember) {

@@ -1,4 +1,4 @@
-import { Component, type ComponentProps, type ComponentType, type ReactNode, Suspense } from "react";
+import { Component, type ComponentProps, type ComponentType, type ReactNode, Suspense, useMemo } from "react";
 import type { Components } from "../options.js";
 import { OptionsContext, useOptions, useShallow } from "../state/context.js";
 import type { Options } from "../state/guard.js";
@@ -37,7 +37,9 @@ export class Boundary extends Component<Props, { failed: boolean }> {
 
 /** Surrounds what the app renders. That may load lazily, or fail on a server, where only Suspense stops it. */
 export function Foreign({ children, ...props }: Props) {
-  return <Boundary {...props}><Suspense>{children}</Suspense></Boundary>;
+  // React 18 hydrates it later than the rest, and complains if it is rendered again before that.
+  const content = useMemo(() => <Suspense>{children}</Suspense>, [children]);
+  return <Boundary {...props}>{content}</Boundary>;
 }
 
 interface PartProps<N extends keyof Components> {

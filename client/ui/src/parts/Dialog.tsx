@@ -30,19 +30,21 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
   usePageScheme(ref, theme);
   useEffect(() => {
     const dialog = ref.current;
-    if (!dialog) return undefined;
+    if (!dialog) return;
     dialog.showModal();
     if (anchor) placeAt(dialog, anchor);
     (dialog.querySelector<HTMLElement>("[data-focus]") ?? dialog.querySelector("input"))?.focus();
-    // Preact cleans up before it removes the element.
-    return () => queueMicrotask(() => {
-      if (!dialog.isConnected) returnTo?.current?.focus();
-    });
   }, []);
   // Closing it returns the focus. If it were just removed, the app's dialog around it would take that.
   useLayout(() => {
     const dialog = ref.current;
-    return () => dialog?.close();
+    return () => {
+      dialog?.close();
+      // The element is only removed after this. In Preact, the cleanup of a useEffect would wait for the next frame.
+      queueMicrotask(() => {
+        if (dialog && !dialog.isConnected) returnTo?.current?.focus();
+      });
+    };
   }, []);
 
   const escape = closable(() => ref.current?.close());
@@ -63,7 +65,7 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
         if (event.target === ref.current && !ref.current.open) onClose();
       }}
       onPointerDown={(event) => void (beganBeside.current = isBeside(event))}
-      onClick={(event) => beganBeside.current && isBeside(event) && ref.current?.close()}
+      onClick={(event) => beganBeside.current && isFirst(event) && isBeside(event) && ref.current?.close()}
     >
       {!anchor && (
         <div className="st-header">
@@ -75,6 +77,9 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
     </dialog>
   );
 }
+
+/** The second half of a double click is not meant for the dialog that the first has opened. */
+const isFirst = ({ detail }: MouseEvent) => detail <= 1;
 
 function isBeside({ target, currentTarget, clientX: x, clientY: y }: MouseEvent): boolean {
   const { left, right, top, bottom } = currentTarget.getBoundingClientRect();
@@ -119,7 +124,9 @@ export function Confirm({ action, onConfirm, children, ...props }: ConfirmProps)
       {error && <div className="st-error" role="alert">{error}</div>}
       <div className="st-choices">
         <button type="button" className="st-button st-secondary" data-focus onClick={props.onClose}>{cancel}</button>
-        <button type="button" className="st-button st-primary st-danger" onClick={() => void confirm()}>
+        <button
+          type="button" className="st-button st-primary st-danger" onClick={(event) => isFirst(event) && void confirm()}
+        >
           {action}
         </button>
       </div>

@@ -9,6 +9,7 @@ import { Icon, IconButton } from "../parts/Icon.js";
 import { Placeholder } from "../parts/Placeholder.js";
 import { usePageScheme } from "../parts/scheme.js";
 import { useLabels, useLayout, useOptions } from "../state/context.js";
+import type { Fate } from "../state/work.js";
 
 /** A phone, upright or on its side. */
 const PHONE = "(max-width: 520px), (max-height: 480px)";
@@ -17,14 +18,16 @@ interface Props extends StyleProps {
   isOpen: boolean;
   onToggle: (isOpen: boolean) => void;
   badge: ReactNode;
-  /** Whether a message was not sent. */
-  hasFailed: boolean;
+  /** What to say about messages that have failed, if any. */
+  fate: Fate | undefined;
+  /** Whether a message is waiting for the connection, or for its member to sign in again. */
+  isWaiting: boolean;
   forwarded?: ForwardedRef<HTMLDivElement>;
   /** Returns the content. It should take the focus only if the user has opened it. */
   children: (takesFocus: boolean) => ReactNode;
 }
 
-export function Frame({ isOpen, onToggle, badge, hasFailed, forwarded, className, style, children }: Props) {
+export function Frame({ isOpen, onToggle, badge, fate, isWaiting, forwarded, className, style, children }: Props) {
   const [{ labels, theme }, badgeId] = [useOptions(), useId()];
   const [ref, launcher] = [useRef<HTMLDivElement>(null), useRef<HTMLButtonElement>(null)];
   const isByUser = useRef(false);
@@ -63,10 +66,16 @@ export function Frame({ isOpen, onToggle, badge, hasFailed, forwarded, className
         <Icon name={isOpen ? "fold" : "reply"} />
       </button>
       <span id={badgeId} className="st-corner">
-        {hasFailed && !isOpen && (
+        {fate && !isOpen && (
           <span className="st-not-sent" role="alert">
             <Icon name="warning" />
-            {labels.notSent}
+            {fate === "notConfirmed" ? labels.notConfirmed : labels.notSent}
+          </span>
+        )}
+        {isWaiting && !fate && !isOpen && (
+          <span className="st-not-sent" data-waiting role="status">
+            <Icon name="clock" />
+            {labels.sending}
           </span>
         )}
         {badge}

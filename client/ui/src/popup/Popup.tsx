@@ -2,13 +2,15 @@ import { useStarling } from "@starling/client/react";
 import { type ForwardedRef, forwardRef, useState } from "react";
 import type { ChatOptions, StyleProps } from "../options.js";
 import { UnreadBadge } from "../rooms/UnreadBadge.js";
+import { Sound } from "../sound/Sound.js";
 import { useMemberGone } from "../state/connection.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useLoaded } from "../state/loaded.js";
-import { useHasFailed } from "../state/current.js";
+import { useFate } from "../state/current.js";
 import { ChatProvider } from "../state/provider.js";
 import { Frame, Loading } from "./Frame.js";
+import { useWaiting } from "./waiting.js";
 
 interface OwnProps extends StyleProps {
   /** The room to open. Default: the list of all the member's rooms. */
@@ -26,6 +28,7 @@ export const Popup = forwardRef<HTMLDivElement, PopupProps>(function Popup(props
   const { channel, open, onToggle, className, style, ...options } = props;
   return (
     <ChatProvider {...options}>
+      <Sound channel={channel} />
       <Toggle {...{ channel, open, onToggle, className, style, forwarded }} />
     </ChatProvider>
   );
@@ -34,7 +37,7 @@ export const Popup = forwardRef<HTMLDivElement, PopupProps>(function Popup(props
 function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: ForwardedRef<HTMLDivElement> }) {
   const { report } = useOptions();
   const [chosen, setChosen] = useState(false);
-  const hasFailed = useHasFailed(channel);
+  const [fate, isWaiting] = [useFate(channel), useWaiting(channel)];
   useMemberGone(useStarling(), () => setChosen(false));
 
   function toggle(isOpen: boolean) {
@@ -42,14 +45,9 @@ function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: Fo
     attempt(report, "onToggle", () => onToggle?.(isOpen));
   }
 
+  const badge = <UnreadBadge channel={channel} />;
   return (
-    <Frame
-      isOpen={open ?? chosen}
-      onToggle={toggle}
-      hasFailed={hasFailed}
-      badge={<UnreadBadge channel={channel} />}
-      {...look}
-    >
+    <Frame isOpen={open ?? chosen} onToggle={toggle} fate={fate} isWaiting={isWaiting} badge={badge} {...look}>
       {(autoFocus) => <Content channel={channel} autoFocus={autoFocus} />}
     </Frame>
   );

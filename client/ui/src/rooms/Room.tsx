@@ -10,6 +10,7 @@ import type { ChatOptions, Place, StyleProps } from "../options.js";
 import { Part } from "../parts/Boundary.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
+import { Sound } from "../sound/Sound.js";
 import { useMemberGone } from "../state/connection.js";
 import {
   MembersContext, MentionedContext, NavigateContext, useLabels, useOptions, useShallow, useStable,
@@ -17,7 +18,7 @@ import {
 import { attempt } from "../state/guard.js";
 import { useSignOut } from "../state/current.js";
 import { AuthorsContext, isolate, useAuthorsOf } from "../state/people.js";
-import { threadsOf, useRoom } from "../state/rooms.js";
+import { threadsOf, useMarking, useRoom } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
 import { useWatched } from "../state/watched.js";
 import { FailedChanges, FailedIn } from "../writing/Problems.js";
@@ -67,6 +68,7 @@ function Navigation({ given, onNavigate, onBack, autoFocus }: OwnProps & { given
   if (typeof place.channel !== "string") throw new TypeError(`channel must be a string, not ${typeof place.channel}`);
   return (
     <NavigateContext.Provider value={navigate}>
+      <Sound channel={place.channel} />
       <Panes
         key={place.channel} place={place} navigate={navigate} onBack={back} autoFocus={autoFocus}
         correct={(to) => setCorrected({ after: asked, place: to })}
@@ -86,7 +88,7 @@ function Panes({ place, navigate, correct, onBack, autoFocus }: PanesProps) {
   const { channel, message, thread, reply } = place;
   const labels = useLabels();
   const start = useStart(message);
-  const list = useList(channel, { around: start.target });
+  const list = useList(channel, { around: start.target, visit: start.visit });
   const [room, entry] = useRoom(channel);
   const members = useMembers(list.may("presence") ? channel : null);
   const ids = useShallow(members.entries.map(({ member }) => member));
@@ -94,6 +96,7 @@ function Panes({ place, navigate, correct, onBack, autoFocus }: PanesProps) {
   const here = useMemo(() => ({ channel, message }), [channel, message]);
   const pane = useRef<HTMLDivElement>(null);
   useRejoining(list, entry);
+  useUnmarking(list, entry);
   useLinkToReply(list, place, correct);
 
   // The inbox forgets a room when its member is removed.
@@ -130,7 +133,7 @@ function Panes({ place, navigate, correct, onBack, autoFocus }: PanesProps) {
           {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
             <MentionedContext.Provider value={mentioned}>
               <Conversation
-                list={list} place={here} {...start} autoFocus={autoFocus}
+                list={list} place={here} {...start} pane={pane} autoFocus={autoFocus}
                 placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
                 onLatest={toLatest}
               >
@@ -168,6 +171,17 @@ function useLinkToReply(list: List, place: Place, correct: PanesProps["correct"]
       isCurrent = false;
     };
   }, [place, isMissing]);
+}
+
+/** Opening a room ends its mark as unread. One that another device sets while the room is open here stays. */
+function useUnmarking({ state }: List, entry: InboxEntry<Events> | undefined): void {
+  const [{ markRead = true }, mark, isDone] = [useOptions(), useMarking(), useRef(false)];
+  useEffect(() => {
+    if (isDone.current || !markRead || !entry || state !== "joined") return;
+    isDone.current = true;
+    // If that fails, the room stays marked.
+    if (entry.markedUnread) mark(entry.channel, false).catch(() => {});
+  });
 }
 
 /** An invitation may arrive while the room is open. Each is used once, so a refusal can't loop. */

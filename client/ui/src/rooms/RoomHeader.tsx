@@ -1,20 +1,23 @@
 import { useChannel, useInbox, usePresence } from "@starling/client/react";
-import { type ReactNode, useRef, useState } from "react";
-import type { RoomHeaderProps, RoomInfo } from "../options.js";
+import { type ReactNode, useContext, useRef, useState } from "react";
+import { Search } from "../found/Search.js";
+import type { Place, RoomHeaderProps, RoomInfo } from "../options.js";
 import { Portrait, RoomPortrait } from "../parts/Avatar.js";
 import { Dialog } from "../parts/Dialog.js";
 import { Icon, IconButton, type IconName } from "../parts/Icon.js";
+import { isSoundOn, setSoundOn } from "../sound/setting.js";
 import { useOffline } from "../state/connection.js";
-import { useLabels, useOptions } from "../state/context.js";
+import { NavigateContext, useLabels, useOptions } from "../state/context.js";
+import { useOffers } from "../state/offers.js";
 import { usePeople } from "../state/people.js";
-import { useRoom } from "../state/rooms.js";
+import { useMarking, useRoom } from "../state/rooms.js";
 import type { Failure } from "../state/work.js";
 import { reasonOf } from "../writing/changes.js";
 import { Members, People } from "./Members.js";
 
 const MAX_LISTED = 100;
 
-/** A room's title, who is here, and the menu of the room. `children` come before that. */
+/** A room's title, who is here, its search and its menu. `children` come before the last two. */
 export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { children?: ReactNode }) {
   const labels = useLabels();
   const [, entry] = useRoom(room.channel);
@@ -27,7 +30,8 @@ export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { child
       </h2>
       <Here channel={room.channel} />
       {children}
-      {entry && <Menu room={room} onHidden={onBack} />}
+      <Finder channel={room.channel} />
+      {entry && <Menu room={room} onLeave={onBack} />}
     </div>
   );
 }
@@ -60,8 +64,32 @@ function Here({ channel }: { channel: string }) {
   );
 }
 
-function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; onHidden: (() => void) | undefined }) {
-  const [{ labels, muting = true, hiding = true }, inbox] = [useOptions(), useInbox()];
+/** Searches one room. Outside of a `Room`, nothing could show a result. */
+function Finder({ channel }: { channel: string }) {
+  const [{ labels, search = true }, navigate] = [useOptions(), useContext(NavigateContext)];
+  const [isOpen, setOpen] = useState(false);
+  if (!useOffers("search", channel) || !search || !navigate) return null;
+
+  function show(place: Place) {
+    setOpen(false);
+    navigate?.(place);
+  }
+
+  return (
+    <>
+      <IconButton icon="search" label={labels.searchRoom} aria-haspopup="dialog" onClick={() => setOpen(true)} />
+      {isOpen && (
+        <Dialog title={labels.searchRoom} className="st-finder" onClose={() => setOpen(false)}>
+          <Search channel={channel} onNavigate={show} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Menu({ room: { channel, muted, hidden }, onLeave }: { room: RoomInfo; onLeave: (() => void) | undefined }) {
+  const [{ labels, muting = true, hiding = true, sound = true, markRead = true }, inbox] = [useOptions(), useInbox()];
+  const mark = useMarking();
   const mayList = useChannel(channel).may("presence");
   const opener = useRef<HTMLElement>(null);
   const [isListing, setListing] = useState(false);
@@ -78,9 +106,17 @@ function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; 
     setListing(true);
   }
 
+  function toggleSound() {
+    setSoundOn(!isSoundOn());
+    close();
+  }
+
   const mute = () => void inbox.mute(channel, !muted).then(close, setError);
-  const hide = () => void inbox.hide(channel, !hidden).then(() => hidden || onHidden?.()).then(close, setError);
-  if (!mayList && !muting && !hiding) return null;
+  const hide = () => void inbox.hide(channel, !hidden).then(() => hidden || onLeave?.()).then(close, setError);
+  // A room that can't be closed would be read again at once.
+  const mayMark = markRead && onLeave && !hidden;
+  const markUnread = () => void mark(channel, true).then(() => onLeave?.()).then(close, setError);
+  if (!mayList && !mayMark && !muting && !hiding && !sound) return null;
   return (
     <>
       <IconButton
@@ -94,8 +130,12 @@ function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; 
       {anchor && (
         <Dialog title={labels.settings} className="st-menu" anchor={anchor} onClose={close}>
           {mayList && <MenuItem icon="people" onClick={list}>{labels.members}</MenuItem>}
+          {mayMark && <MenuItem icon="unread" onClick={markUnread}>{labels.markUnread}</MenuItem>}
           {muting && <MenuItem icon="muted" onClick={mute}>{muted ? labels.unmute : labels.mute}</MenuItem>}
           {hiding && <MenuItem icon="hide" onClick={hide}>{hidden ? labels.unhide : labels.hide}</MenuItem>}
+          {sound && (
+            <MenuItem icon="sound" onClick={toggleSound}>{isSoundOn() ? labels.soundOff : labels.soundOn}</MenuItem>
+          )}
           {error && <div className="st-option st-error" role="alert">{reasonOf(error, labels)}</div>}
         </Dialog>
       )}

@@ -9,13 +9,17 @@ import { State } from "../parts/Placeholder.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Time } from "../parts/Time.js";
 import { Root } from "../Root.js";
+import { Sound } from "../sound/Sound.js";
 import { useOffline } from "../state/connection.js";
 import { NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
-import { useMe } from "../state/current.js";
+import { useMe, useSession } from "../state/current.js";
 import { attempt } from "../state/guard.js";
 import { useAuthors } from "../state/people.js";
 import { useRooms, useTotal } from "../state/rooms.js";
+import { keyOf } from "../state/session.js";
+import { useSelected } from "../state/store.js";
 import { Preview } from "../text/Markdown.js";
+import { draftIn } from "../writing/drafts.js";
 import { Problems } from "../writing/Problems.js";
 import { HiddenRooms } from "./HiddenRooms.js";
 import { UnreadBadge } from "./UnreadBadge.js";
@@ -38,6 +42,7 @@ export const RoomList = forwardRef<HTMLDivElement, RoomListProps>(function RoomL
   const { selected, onNavigate, filter, children, ...options } = props;
   return (
     <Root name="rooms" options={options} forwarded={ref}>
+      <Sound />
       <Entries {...{ selected, onNavigate, filter, children }} />
     </Root>
   );
@@ -51,7 +56,8 @@ export function useFilter(filter: OwnProps["filter"]): (room: RoomInfo) => unkno
 
 function Entries({ selected, onNavigate, filter, children }: OwnProps) {
   const { labels, hiding = true, report } = useOptions();
-  const [client, { phase }, isOffline, isListed] = [useStarling(), useStatus(), useOffline(), useFilter(filter)];
+  const [client, { phase, signedIn }] = [useStarling(), useStatus()];
+  const [isOffline, isListed] = [useOffline(), useFilter(filter)];
   const navigate = useStable((place: Place) => attempt(report, "onNavigate", () => onNavigate?.(place)));
   const { inbox, rooms } = useRooms();
   // Asking for the sum also loads the rooms with mentions that belong to later pages.
@@ -63,6 +69,9 @@ function Entries({ selected, onNavigate, filter, children }: OwnProps) {
   const retry = () => (phase === "failed" ? client.connect() : inbox.reload());
 
   function state() {
+    if (signedIn === false && phase !== "closed" && phase !== "failed") {
+      return <State of="rooms" state="empty" text={labels.signedOut} />;
+    }
     if (inbox.error) return <State of="rooms" state="failed" text={labels.roomsFailed} onRetry={retry} />;
     if (listed.length > 0 || phase === "closed") return null;
     if (inbox.loading || inbox.more) {
@@ -114,6 +123,17 @@ const Entry = memo(function Entry({ isSelected, ...fields }: RoomInfo & { isSele
   );
 });
 
+/** Returns the words of a room's draft, if it has one. That of an open room is in view anyway. */
+function useDraft(channel: string): string | undefined {
+  const [{ drafts, shown }, { quoted }] = [useSession(), useLabels()];
+  const isOpen = useSelected(shown, (keys) => keys.includes(keyOf({ channel })));
+  return useSelected(drafts, (all) => {
+    const draft = isOpen ? undefined : draftIn(all, { place: { channel } });
+    const files = draft?.uploads.map(({ name }) => `📎 ${name}`).join(" ");
+    return draft?.text.trim() || files || (draft?.quote && quoted);
+  });
+}
+
 /** The content of a room's entry. */
 export function RoomListItem({ room }: { room: RoomInfo }) {
   const [labels, me, authorOf] = [useLabels(), useMe(), useAuthors()];
@@ -121,6 +141,8 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
   const author = last?.from && (last.from === me ? labels.you : authorOf(last.from, last.info).name);
   // Other types may only be meant for the backend, so a member's get no words.
   const summary = last && (last.type === "message" || last.from === undefined) ? summaryOf(last) : "";
+  const draft = useDraft(room.channel);
+  const text = draft ?? (last && (summary || labels.otherMessage));
   return (
     <>
       <RoomPortrait room={room} />
@@ -132,10 +154,11 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
         </span>
         <span className="st-line">
           <span className="st-last">
-            {author && author !== title && (
+            {draft && <span className="st-draft"><bdi>{labels.draft}</bdi>{": "}</span>}
+            {!draft && author && author !== title && (
               <><bdi className="st-cut st-by" translate="no">{author.split(" ")[0]}</bdi><span>{": "}</span></>
             )}
-            <bdi className="st-cut">{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
+            <bdi className="st-cut">{text ? <Preview text={text} /> : labels.noPreview}</bdi>
           </span>
           <UnreadBadge count={0} mentions={mentions} />
           <UnreadBadge count={unread} />

@@ -1,5 +1,5 @@
-import { useMessages, useStarling } from "@starling/client/react";
-import { forwardRef, useEffect, useMemo, useState } from "react";
+import { useMemberships, useMessages, useStarling } from "@starling/client/react";
+import { forwardRef, useContext, useEffect, useMemo, useRef, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { RELATED, useConfirming, useList } from "../messages/lists.js";
 import { Message } from "../messages/Message.js";
@@ -8,10 +8,10 @@ import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
-import { useLabels, useOptions } from "../state/context.js";
+import { MembersContext, useLabels, useOptions } from "../state/context.js";
 import { useSession } from "../state/current.js";
 import { attempt } from "../state/guard.js";
-import { Participants } from "../state/participants.js";
+import { pairOf, Participants } from "../state/participants.js";
 import { AuthorsContext, useAuthorsOf } from "../state/people.js";
 import { useRoom } from "../state/rooms.js";
 import { type Events, keyOf } from "../state/session.js";
@@ -56,14 +56,17 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room, ment
   if (typeof mid !== "string") throw new TypeError(`mid must be a string, not ${typeof mid}`);
   const { labels, report } = useOptions();
   const [{ title }] = useRoom(channel);
-  const [left, setLeft] = useState<{ reply: string | undefined }>();
+  const [left, setLeft] = useState<{ reply: string | undefined; to?: string; visit?: number }>();
+  const pane = useRef<HTMLElement>(null);
   const { isLooking, unread } = useFirstMention({ channel, thread: mid }, reply ? 0 : mentions ?? 0);
   const [wasLinked, setLinked] = useState(false);
   if (reply && !wasLinked) setLinked(true);
   if (left && left.reply !== reply) setLeft(undefined);
   const wanted = wasLinked ? reply : unread;
-  const target = left ? undefined : wanted;
-  const list = useList(channel, { thread: mid, around: target });
+  const target = left ? left.to : wanted;
+  const visit = left?.visit;
+  const onSeek = (to: string) => setLeft({ reply, to, visit: (visit ?? 0) + 1 });
+  const list = useList(channel, { thread: mid, around: target, visit });
   const place = useMemo(() => ({ channel, thread: mid }), [channel, mid]);
   const close = onClose && (() => attempt(report, "onClose", onClose));
 
@@ -73,7 +76,7 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room, ment
   }
 
   return (
-    <section className="st-pane st-thread" part="thread" aria-label={labels.thread} {...closable(close)}>
+    <section ref={pane} className="st-pane st-thread" part="thread" aria-label={labels.thread} {...closable(close)}>
       <div className="st-header" part="header">
         <h2 className="st-title">{labels.thread}</h2>
         <span className="st-cut st-subtitle"><bdi>{title}</bdi></span>
@@ -83,8 +86,8 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room, ment
         <First place={place} room={room} replies={list} />
         {isLooking ? <State of="thread" state="loading" /> : (
           <Conversation
-            list={list} place={place} target={target} unread={wasLinked ? undefined : target} autoFocus={autoFocus}
-            onLatest={toLatest}
+            list={list} place={place} target={target} unread={wasLinked || left ? undefined : target} pane={pane}
+            autoFocus={autoFocus} onLatest={toLatest} onSeek={onSeek} visit={visit}
           />
         )}
       </AuthorsContext.Provider>
@@ -147,13 +150,17 @@ function First({ place, room, replies }: { place: Place; room: List | undefined;
 }
 
 /** Tells replies whom to notify, while their thread is on the page. */
-function useParticipants(place: Place, first: ChatMessage | undefined, { items, loading, more, newer }: List): void {
+function useParticipants(place: Place, first: ChatMessage | undefined, replies: List): void {
+  const { items, loading, more, newer, may } = replies;
+  const given = useContext(MembersContext);
+  const members = useMemberships(!given && may("presence") ? place.channel : null, { limit: 3 });
   const [{ threads }, key] = [useSession(), keyOf(place)];
   const participants = useMemo(() => new Participants(), [key]);
   useEffect(() => enlist(threads, { key, participants }), [threads, key, participants]);
   useEffect(() => participants.add(items), [participants, items]);
   useEffect(() => {
     participants.author ??= first?.from;
+    participants.pair = members.loading ? undefined : pairOf(given ?? members.entries.map(({ member }) => member));
     participants.isCurrent = Boolean(first) && !loading && !newer;
     participants.hasEarlier ||= participants.isCurrent && !more;
   });

@@ -1,5 +1,6 @@
 import { type ComponentProps, forwardRef } from "react";
 import { Boundary } from "../parts/Boundary.js";
+import { useDoubt } from "../state/connection.js";
 import { useOwner } from "../state/current.js";
 import { Badge, Counter, type Look } from "./Badge.js";
 
@@ -20,9 +21,10 @@ export const UnreadBadge = forwardRef<HTMLSpanElement, UnreadBadgeProps>(functio
 });
 
 function Counted({ channel, ...props }: ComponentProps<typeof Badge> & { channel: string | undefined }) {
+  const isInDoubt = useDoubt();
   return (
     <Boundary key={useOwner()} source="badge" input={channel}>
-      <Counter channel={channel} show={(counts) => <Badge {...props} {...counts} />} />
+      <Counter channel={channel} show={(counts) => !isInDoubt && <Badge {...props} {...counts} />} />
     </Boundary>
   );
 }

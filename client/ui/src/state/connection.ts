@@ -1,6 +1,7 @@
 import type { Starling } from "@starling/client";
-import { useStatus } from "@starling/client/react";
-import { useEffect, useState } from "react";
+import { useStarling, useStatus } from "@starling/client/react";
+import { internalsOf } from "@starling/client/sharing";
+import { useCallback, useEffect, useState, useSyncExternalStore } from "react";
 import { useStable } from "./context.js";
 
 /** A connection that is back within this time is not worth a word. */
@@ -8,8 +9,8 @@ const OFFLINE_MS = 2_000;
 
 /** Reports whether the client has been trying to connect for a while. */
 export function useOffline(): boolean {
-  const { phase, error } = useStatus();
-  const isTrying = phase === "waiting" || phase === "connecting";
+  const { phase, error, signedIn } = useStatus();
+  const isTrying = signedIn !== false && (phase === "waiting" || phase === "connecting");
   const [isLate, setLate] = useState(false);
   useEffect(() => {
     if (!isTrying) return undefined;
@@ -22,9 +23,20 @@ export function useOffline(): boolean {
   return isTrying && isLate && (phase === "waiting" || error !== null);
 }
 
+/** Reports whether a client that forgets its member now may get the same one back. */
+export const mayReturn = ({ status: { phase, signedIn } }: Pick<Starling, "status">): boolean =>
+  phase === "failed" || (signedIn === false && phase !== "closed");
+
+/** Reports whether the member may be gone, as after the Back button. Nothing of them must be seen then. */
+export function useDoubt(): boolean {
+  const client = internalsOf(useStarling());
+  const subscribe = useCallback((changed: () => void) => client.on("status", changed), [client]);
+  return useSyncExternalStore(subscribe, () => Boolean(client.getIdentity().isInDoubt), () => false);
+}
+
 /**
  * Calls a function to close what a member has opened, once they are gone. Unlike the event `reset`, it leaves out a
- * client that had given up and connects again as the same member.
+ * member who returns after their session has ended, or after the client has given up.
  */
 export function useMemberGone(client: Pick<Starling, "on" | "status"> | null | undefined, close: () => void): void {
   const onGone = useStable(close);
@@ -36,7 +48,7 @@ export function useMemberGone(client: Pick<Starling, "on" | "status"> | null | u
       onGone();
     }
     const stops = [
-      client.on("reset", () => (member && client.status.phase === "failed") || end()),
+      client.on("reset", () => (member && mayReturn(client)) || end()),
       client.on("status", ({ phase, memberId }) => {
         if (member && (phase === "closed" || (memberId && memberId !== member))) end();
         if (memberId && phase !== "closed") member = memberId;

@@ -5,6 +5,7 @@ import { useEffect, useState } from "react";
 import { tendMessages } from "../writing/tending.js";
 import { type Events, Session } from "./session.js";
 import { useStore } from "./store.js";
+import { type Fate, fateOf } from "./work.js";
 
 const sessions = new WeakMap<object, Session>();
 
@@ -38,13 +39,15 @@ export function useSignOut(forget: () => void): void {
   useEffect(() => client.on("reset", forget));
 }
 
-/** Reports whether a message, an edit or a deletion has failed in a room, or without one, in any. */
-export function useHasFailed(room: string | undefined): boolean {
+/** Returns a label if a message, an edit or a deletion has failed in a room, or without one, in any. */
+export function useFate(room: string | undefined): Fate | undefined {
   const { unsent, changes } = useSession();
   const messages = useStore(unsent).filter(({ type, status }) => type === "message" && status === "failed");
   // One that a reload has interrupted has usually arrived, but only its list can tell.
   const failed = useStore(changes).filter(({ error }) => error && error.code !== "reloaded");
-  return [...messages, ...failed].some(({ channel }) => channel === (room ?? channel));
+  const isHere = ({ channel }: { channel: string }) => channel === (room ?? channel);
+  if (failed.some(isHere)) return "notSent";
+  return messages.some(isHere) ? fateOf(messages.filter(isHere)) : undefined;
 }
 
 /** Reports whether an edit or a deletion is waiting for its answer. */

@@ -1,4 +1,4 @@
-// What the gateway offers. The components use nothing else, because an older gateway may misread it.
+// What the gateway offers. That depends on its rules, and the components show nothing else.
 
 import type { Channel } from "@starling/client";
 import { useStarling } from "@starling/client/react";
@@ -6,7 +6,7 @@ import { useCallback, useSyncExternalStore } from "react";
 import type { Events } from "./session.js";
 
 /** Reports whether a room offers a feature, once it is joined. Without a room, it asks whether any may. */
-export function useOffers(feature: "mentions" | "files" | "search", channel?: string): boolean {
+export function useOffers(feature: "mentions" | "files" | "search" | "quotes", channel?: string): boolean {
   const client = useStarling<Events>();
   const room = channel === undefined ? undefined : client.channel(channel);
   const subscribe = useCallback(

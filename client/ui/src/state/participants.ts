@@ -10,6 +10,8 @@ const PATIENCE_MS = 3_000;
 
 type Written = Partial<Pick<ChatMessage, "type" | "from" | "deleted">>;
 
+export const pairOf = (members: readonly string[]) => (members.length === 2 ? members : []);
+
 /** The people of a thread. */
 export class Participants {
   author: string | undefined;
@@ -17,12 +19,18 @@ export class Participants {
   isCurrent = false;
   /** Whether the earlier replies are known, too. */
   hasEarlier = false;
+  /** The members of a room of two, and none of any other. Undefined while that is unknown. */
+  pair: readonly string[] | undefined;
   /** The latest comes last. */
   #repliers = new Set<string>();
 
-  /** The author comes first, and then those who have replied last. */
+  /** The author comes first, then the members of a room of two, and then those who have replied last. */
   get ids(): string[] {
-    return [...(this.author === undefined ? [] : [this.author]), ...[...this.#repliers].reverse()];
+    return [
+      ...(this.author === undefined ? [] : [this.author]),
+      ...(this.pair ?? []),
+      ...[...this.#repliers].reverse(),
+    ];
   }
 
   add(events: readonly Written[]): void {
@@ -42,6 +50,11 @@ export class Participants {
       this.add(messages);
       this.hasEarlier = true;
     });
-    await Promise.race([Promise.allSettled([first, replies]), new Promise((end) => setTimeout(end, PATIENCE_MS))]);
+    const asked = !this.pair && channel.may("presence") ? channel.memberships({ limit: 3 }) : undefined;
+    const members = asked?.then(({ memberships }) => {
+      this.pair ??= pairOf(memberships.map(({ member }) => member));
+    });
+    const patience = new Promise((end) => setTimeout(end, PATIENCE_MS));
+    await Promise.race([Promise.allSettled([first, replies, members]), patience]);
   }
 }

@@ -2,6 +2,7 @@
 
 import type { InboxEntry } from "@starling/client";
 import { type UsedInbox, useInbox, useStarling, useStatus } from "@starling/client/react";
+import { attempt } from "@starling/client/sharing";
 import { useEffect, useMemo, useState } from "react";
 import { fieldsOf } from "../check.js";
 import type { RoomInfo } from "../options.js";
@@ -33,11 +34,14 @@ export function threadsOf(entry: Entry | undefined, watched: readonly string[]):
   return entry?.threads?.filter((thread) => !watched.includes(keyOf({ channel: entry.channel, thread }))) ?? [];
 }
 
+/** A room that is marked as unread counts at least one. */
+const unreadOf = (entry: Entry | undefined) => entry?.unread || (entry?.markedUnread ? 1 : 0);
+
 export function describe(
   channel: string, entry: Entry | undefined, { room }: Options, watched: readonly string[] = [],
 ): RoomInfo {
   const data = dataOf(entry);
-  const { last, unread = 0, mentions, muted = false, hidden = false } = entry ?? {};
+  const { last, unread = 0, mentions, muted = false, hidden = false, markedUnread } = entry ?? {};
   const isWatched = watched.includes(keyOf({ channel }));
   const hasThreads = Boolean(entry?.threads?.length);
   const areMentionsWatched = (isWatched || (hasThreads && !unread)) && threadsOf(entry, watched).length === 0;
@@ -47,7 +51,8 @@ export function describe(
     title: own?.title ?? stringIn(data, "title") ?? (entry ? channel : ""),
     avatar: own?.avatar ?? stringIn(data, "avatar"),
     // What arrives in front of the user's eyes is about to be marked as read.
-    unread: isWatched ? 0 : unread,
+    unread: isWatched ? 0 : unreadOf(entry),
+    ...(markedUnread && { markedUnread }),
     ...(mentions !== undefined && { mentions: areMentionsWatched ? 0 : mentions }),
   };
 }
@@ -94,12 +99,21 @@ export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
   return [useShallow(describe(channel, entry, useOptions(), useWatched())), entry];
 }
 
+/** Returns a function that marks a room as unread, or ends that. An element can have the previous release's inbox. */
+export function useMarking(): (channel: string, markedUnread: boolean) => Promise<void> {
+  const [client, inbox] = [useStarling(), useInbox()];
+  return (name, markedUnread) => (
+    attempt(() => inbox.markUnread(name, markedUnread)) ?? client.channel(name).updateMembership({ markedUnread }));
+}
+
 /** Returns the unread messages or mentions of all rooms, without those that the user is reading. */
 export function useTotal(of: "unread" | "mentions"): number {
   const { inbox, rooms } = useRooms();
-  const sum = (all: readonly (Entry | RoomInfo)[]) => (
-    all.reduce((total, room) => total + (of === "unread" && room.muted ? 0 : room[of] ?? 0), 0));
-  return inbox[of] - (sum(inbox.entries) - sum(rooms));
+  const watched = inbox.entries.reduce((sum, entry, i) => {
+    const count = of === "unread" ? unreadOf(entry) : entry.mentions ?? 0;
+    return of === "unread" && entry.muted ? sum : sum + count - (rooms[i]?.[of] ?? 0);
+  }, 0);
+  return inbox[of] - watched;
 }
 
 /** Returns a function that describes some rooms, even if they are hidden or on a later page. */

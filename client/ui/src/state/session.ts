@@ -5,6 +5,7 @@ import type { Starling } from "@starling/client";
 import { type Outbox, type OutboxItem, outboxOf } from "@starling/client/sharing";
 import type { ChatMessage, Place, SentMessage } from "../options.js";
 import { joinDrafts } from "../writing/drafts.js";
+import { mayReturn } from "./connection.js";
 import type { Participants } from "./participants.js";
 import { createStore, enlist } from "./store.js";
 import { type Change, type Draft, earlierWork, interrupted, keepWork, saveWork, type Unlisted } from "./work.js";
@@ -28,7 +29,7 @@ export class Session {
   readonly drafts = list<Draft>();
   readonly changes = list<Change>();
   readonly unlisted = list<Unlisted>();
-  /** The drafts while a client that had given up connects again. They return if the same member does. */
+  /** The drafts while the session has ended, or the client has given up. They return if the same member does. */
   readonly aside = list<Draft>();
   /** The `onSent` of the component in which a message was written, by its key. */
   readonly senders = new Map<string, OnSent>();
@@ -126,9 +127,9 @@ export class Session {
 
   #forget(): void {
     const member = this.me.get();
-    const mayReturn = member !== "" && this.client.status.phase === "failed";
-    const uploads = mayReturn ? [] : this.drafts.get().flatMap((draft) => draft.uploads);
-    if (mayReturn) {
+    const isAway = member !== "" && mayReturn(this.client);
+    const uploads = isAway ? [] : this.drafts.get().flatMap((draft) => draft.uploads);
+    if (isAway) {
       this.#asideOf = { member, changes: this.changes.get(), unlisted: this.unlisted.get() };
       this.aside.set(this.drafts.get());
     }
@@ -141,7 +142,7 @@ export class Session {
     this.infos.set(new Map());
     this.#lastOnSent = undefined;
     // The work that lies aside stays stored, because its member may have to sign in on another page.
-    if (this.client.status.phase !== "failed") keepWork(this, member);
+    if (!mayReturn(this.client)) keepWork(this, member);
   }
 
   #dropAside(): void {

@@ -3,12 +3,16 @@
 import { useStarling } from "@starling/client/react";
 import { createStore, type Store, useStore } from "./store.js";
 
-const KEY = Symbol.for("starling.watched");
-
-/** The store is a property of the client, because each file of the elements has its own copy of this module. */
-export function watchedOf(client: object): Store<readonly string[]> {
-  if (!(KEY in client)) Object.defineProperty(client, KEY, { value: createStore([]) });
-  return Reflect.get(client, KEY) as Store<readonly string[]>;
+/** A store is a property of the client, because each file of the elements has its own copy of this module. */
+function storeOf(client: object, name: string): Store<readonly string[]> {
+  const key = Symbol.for(`starling.${name}`);
+  if (!(key in client)) Object.defineProperty(client, key, { value: createStore([]) });
+  return Reflect.get(client, key) as Store<readonly string[]>;
 }
+
+export const watchedOf = (client: object) => storeOf(client, "watched");
+
+/** It also has those that are not being marked as read. */
+export const inViewOf = (client: object) => storeOf(client, "inView");
 
 export const useWatched = () => useStore(watchedOf(useStarling()));

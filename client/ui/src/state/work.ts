@@ -33,6 +33,8 @@ export interface Draft extends Slot {
   /** The people whom the text may mention. */
   people: readonly Mention[];
   uploads: readonly Upload[];
+  /** The message that it answers, and its author. */
+  quote?: { mid: string; from?: string };
   /** Whether an editor was only opened, which is not worth storing. */
   isUntouched?: boolean;
 }
@@ -204,3 +206,9 @@ export function keepWork(session: Session, member: string): void {
   kept.add(session);
   saveWork();
 }
+
+/** The label for what has become of messages that have failed. */
+export type Fate = "notSent" | "notConfirmed";
+
+export const fateOf = (failed: readonly { unconfirmed?: boolean }[]): Fate =>
+  failed.every(({ unconfirmed }) => unconfirmed) ? "notConfirmed" : "notSent";

@@ -30,6 +30,6 @@ export function Markdown({ text, mentions }: { text: string; mentions?: readonly
 export function Preview({ text }: { text: string }) {
   const start = stringOf(text).slice(0, PREVIEW_LENGTH);
   const emojis = useEmojisOf(start);
-  const words = useMemo(() => wordsOf(parse(drawable(start), { emojis })), [start, emojis]);
+  const words = useMemo(() => wordsOf(drawable(start), emojis), [start, emojis]);
   return <span key={words}>{words}</span>;
 }

@@ -4,7 +4,7 @@
 // on each level of nesting, and each block and mark is paid from a budget. What is beyond the
 // budget stays as it was typed. CommonMark's parsers can't promise that, and they change pasted text.
 
-import { hasColors } from "./colors.js";
+import { closes, fenceAt, isLanguage, withFencesApart } from "./fences.js";
 import { parseInline } from "./inline.js";
 import { type Block, type Context, type Item, linesIn, plainIn } from "./tree.js";
 
@@ -18,15 +18,16 @@ const MAX_DEPTH = 8;
 const PIECE = /[^]{1,8192}(?:$|(?<=\n))|[^]{1,8192}(?<=\s)|[^]{1,8192}/gu;
 const SPENT = new RangeError("the message has too much Markdown");
 
-const FENCE = /^( {0,3})(`{3,}|~{3,})(.*)/s;
 const HEADING = /^ {0,3}#{1,6}[ \t]+(?=\S)/;
-const RULE = /^ {0,3}([-*_])(?:\1{2,}| \1 \1)\s*$/;
+/** A single "#" also means "number", or begins a comment. A title has a capital, if its script has any. */
+const TITLE = /^ {0,3}#[ \t]+[^\p{L}\p{N}]{0,8}(?!of\b|Of\b|OF\b)[\p{Lu}\p{Lo}]/u;
+const COUNT = /\p{L} ?[:：=] ?[\d.,]+\s*$/u;
+/** More stars are a hidden password, and more underscores a blank to fill in. */
+const RULE = /^ {0,3}(?:-{3,}|([-*_])( ?)\1\2\1)\s*$/;
 const QUOTE = /^ {0,3}>(?: |$)/;
 /** Like all marks, a bullet needs words. So a line of a crontab is no list. */
 const ITEM = /^( {0,3})(?:[-*]|(\d{1,9})[.)])[ \t]+(?![-*]\s)(?=\S)/;
 const TASK = /^\[([ xX])\] +(?=\S)/;
-/** Looks like the name of a language. */
-const NAME = /^(?:[a-z][a-z\d+#-]{0,20})?$/;
 
 /** A block that begins at a line: the index of the line after it, and a function that reads it. */
 type Found = [end: number, read: (context: Context, depth: number) => Block];
@@ -39,7 +40,7 @@ export function parse(source: string, options: Omit<Context, "spend"> = {}): Blo
     if (left < 0) throw SPENT;
   }
 
-  const lines = source.slice(0, MAX_PARSED).split(/\r\n?|\n/);
+  const lines = withFencesApart(source.slice(0, MAX_PARSED).split(/\r\n?|\n/));
   const blocks: Block[] = [];
   let done = 0;
   try {
@@ -60,11 +61,12 @@ export function parse(source: string, options: Omit<Context, "spend"> = {}): Blo
  * Returns a text without its marks, and without the addresses of labelled links. The numbers and
  * signs of lists stay, and so do the marks around struck-out text.
  */
-export function plainOf(text: string): string {
-  return wordsOf(parse(text));
-}
+export const plainOf = (text: string): string => wordsOf(text);
 
-export const wordsOf = (blocks: readonly Block[]) => linesIn(blocks).map(plainIn).join(" ");
+/** What `summaryOf` returns for files is no Markdown. */
+export function wordsOf(text: string, emojis?: Context["emojis"]): string {
+  return text.startsWith("📎 ") ? text : linesIn(parse(text, { emojis })).map(plainIn).join(" ");
+}
 
 /** Returns the index of the first line from `start` on that fails a test, or the number of lines. */
 function skip(lines: readonly string[], start: number, test: (line: string, at: number) => boolean): number {
@@ -87,7 +89,7 @@ function* blocksIn(lines: readonly string[]): Generator<Found> {
 
 function nested(lines: readonly string[], context: Context, depth: number): Block[] {
   if (depth >= MAX_DEPTH) throw SPENT;
-  return Array.from(blocksIn(lines), ([, read]) => {
+  return Array.from(blocksIn(withFencesApart(lines)), ([, read]) => {
     context.spend();
     return read(context, depth + 1);
   });
@@ -110,26 +112,26 @@ function paragraph(lines: readonly string[], at: number, end?: number): Found {
 
 const line: Finder = (lines, at) => {
   const text = lines[at] ?? "";
-  if (RULE.test(text)) return [at + 1, () => ({ type: "rule" })];
-  if (!HEADING.test(text)) return undefined;
+  if (RULE.test(text) && at > 0 && at + 1 < lines.length) return [at + 1, () => ({ type: "rule" })];
+  if (!HEADING.test(text) || (/^ *#\s/.test(text) && !isTitle(lines, at))) return undefined;
   return [at + 1, (context) => ({ type: "heading", children: parseInline(text.replace(HEADING, ""), context) })];
 };
 
-function fenceAt(lines: readonly string[], at: number) {
-  const [, indent = "", marks = "", rest = ""] = FENCE.exec(lines[at] ?? "") ?? [];
-  const isFence = marks && !rest.includes(marks.charAt(0)) && at + 1 < lines.length;
-  return isFence ? { indent: indent.length, marks, rest } : undefined;
+/** A comment has code right below it, or more comments beside it. */
+function isTitle(lines: readonly string[], at: number): boolean {
+  const [above = "", text = "", below = ""] = [lines[at - 1], lines[at], lines[at + 1]];
+  if (!TITLE.test(text) || COUNT.test(text)) return false;
+  return !/^#(?!#)/.test(above) && !/^(?:\s*[\p{Ll}$./]|#(?!#)|\w+=)/u.test(below);
 }
 
 const fence: Finder = (lines, at) => {
   const start = fenceAt(lines, at);
   if (!start) return undefined;
   const { indent, marks, rest } = start;
-  const closes = (text: string) => /^ {0,3}(`+|~+)\s*$/.exec(text)?.[1]?.startsWith(marks);
-  const last = skip(lines, at + 1, (text) => !closes(text));
+  const last = skip(lines, at + 1, (text) => !closes(text, marks));
   // What follows the fence is either a language, or the first line of the code.
   const name = rest.trim();
-  const isNamed = NAME.test(name) || hasColors(name);
+  const isNamed = name === "" || (isLanguage(name) && (last > at + 1 || last === lines.length));
   const code = [...isNamed ? [] : [rest], ...lines.slice(at + 1, last).map((text) => dedent(text, indent))];
   return [last + 1, (context) => {
     context.spend(FENCE_PARTS);

@@ -2,3 +2,4 @@
 
 export { plainOf } from "./blocks.js";
 export { mentionedIn } from "./mentions.js";
+export { peopleNamed } from "./names.js";

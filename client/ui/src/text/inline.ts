@@ -3,27 +3,27 @@
 // Marks only count around whole words, and never between braces. All other characters stay, also
 // backslashes. That is why pasted queries, paths, formulas and JSON arrive as they were.
 
+import { ADDRESS, LETTER, MAIL, mailto, readAddress } from "./links.js";
 import type { Context, Inline } from "./tree.js";
 
-/** A letter or digit of a script that puts spaces between its words. */
-export const LETTER = /[^\P{Alpha}\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}]|\d/u;
-
-/** What can be in an address. Punctuation outside of ASCII ends it, as no space follows it in Chinese. */
-const IN_ADDRESS = String.raw`(?:[\p{L}\p{N}\p{M}!#-'+-;=?@^_~–·・]|\*(?!\*))`;
-const PATH = String.raw`(?:${IN_ADDRESS}|[(\[{]${IN_ADDRESS}*[)\]}])*`;
 /** Where something may begin. Each choice has a limited length, or is skipped as a whole. */
 const TOKEN = new RegExp([
-  String.raw`(?<![a-z\d])(?<address>(?:https?://|(?<![./@-])www\.)(?=[\p{L}\p{N}[])${PATH}(?<![.,:;!?'*_~]))`,
-  String.raw`(?<![a-z\d.+-])(?<mail>[a-z\d][\w.+-]{0,63}@(?:[a-z\d-]{1,63}\.){1,4}[a-z]{2,24})(?![a-z\d-])`,
+  `(?<mail>${MAIL})`,
+  `(?<address>${ADDRESS})`,
   String.raw`(?<emojis>(?::[-+\w]{1,50}:)+)(?!/)`,
-  "`+|\\*+|_+|~+|!?\\[|[\\]{@]",
+  "`+|\\*+|_+|~+|(?<!\\S)!\\[|[[\\]{@＠]",
 ].join("|"), "giu");
-const TARGET = /\(((?:https?:\/\/|mailto:)(?:[^\s()]|\([^\s()]*\))+)\)/iy;
+const TARGET = /\(((?:https?:\/\/|mailto:)(?:[^\s()]|\((?:[^\s()]|\((?:[^\s()]|\([^\s()]*\))*\))*\))+)\)/iy;
 
 /** The edges of a word: a space, an emoji or punctuation outside of ASCII, then perhaps brackets or marks. */
 const EDGE = String.raw`\s|\ufe0f|(?![\0-\x7f])[\p{P}\p{So}]`;
 const BEFORE_WORD = new RegExp(String.raw`(?:^|${EDGE})[(\[*_~]*$`, "u");
 const AFTER_WORD = new RegExp(String.raw`^[.,:;!?)\]*_~]*(?:$|${EDGE}|\(http)`, "u");
+/** What makes the name of an emoji part of a word, a path or a key. */
+const IN_WORD = {
+  before: new RegExp(String.raw`(?:${LETTER.source}|[:/[=-]|\w_)$`, "u"),
+  after: new RegExp(String.raw`^(?:${LETTER.source}|[:{[\]<$%/=-]|\*(?!\*)|_\w)`, "u"),
+};
 /** How many characters beside a mark are looked at. */
 const NEAR = 12;
 
@@ -35,6 +35,8 @@ const STYLES: Record<string, readonly ("strong" | "em" | "del")[] | undefined> =
 interface Opener {
   mark: string;
   index: number;
+  /** Where in the text its line ends. */
+  lineEnd: number;
 }
 
 export function parseInline(text: string, context: Context): Inline[] {
@@ -59,6 +61,7 @@ class Line {
   #ends: Map<number, number> | undefined;
   /** Where the braces end that the parser is in. */
   #bracesEnd = 0;
+  #lineEnd = -1;
 
   constructor(text: string, context: Context) {
     this.#text = text;
@@ -72,11 +75,9 @@ class Line {
   /** Reads a token. If it turns out to be something, this returns the index after that. */
   read({ 0: token, index: start, groups: { address, mail, emojis } = {} }: RegExpExecArray): number | undefined {
     const end = start + token.length;
-    if (address ?? mail) {
-      const scheme = mail ? "mailto:" : /^www/i.test(token) ? "http://" : "";
-      return this.#add(start, end, { type: "link", href: scheme + token, text: token });
-    }
-    if (token === "@") return this.#mention(start);
+    if (address) return this.#address(start, token);
+    if (mail) return this.#mail(start, token);
+    if (token === "@" || token === "＠") return this.#mention(start);
     if (start < this.#bracesEnd || this.#text[start - 1] === "\\") return undefined;
     if (emojis) return this.#emojis(start, end);
     if (token === "{") this.#bracesEnd = this.#endOf(start) ?? 0;
@@ -97,7 +98,8 @@ class Line {
 
   #open(mark: string, start: number): Opener {
     this.#add(start, start + mark.length, mark);
-    return { mark, index: this.#nodes.length - 1 };
+    if (this.#lineEnd < start) this.#lineEnd = this.#text.indexOf("\n", start) >>> 0;
+    return { mark, index: this.#nodes.length - 1, lineEnd: this.#lineEnd };
   }
 
   /** Takes the nodes from an opener to a closing mark. What has opened between them stays text. */
@@ -113,9 +115,22 @@ class Line {
     return this.#ends.get(start);
   }
 
+  #address(start: number, head: string): number {
+    const { end, href } = readAddress(this.#text, start, head, this.#marks.map(({ mark }) => mark).join(""));
+    const text = this.#text.slice(start, end);
+    return this.#add(start, end, href ? { type: "link", href, text } : text);
+  }
+
+  #mail(start: number, text: string): number {
+    const end = start + text.length;
+    const isWhole = this.#text[start - 1] !== "_" || this.#text[end] === "_";
+    return this.#add(start, end, isWhole ? { type: "link", href: mailto(text), text } : text);
+  }
+
   #code(start: number, ticks: number): number | undefined {
     const end = this.#endOf(start);
-    if (end === undefined) return undefined;
+    // Behind a letter, it is an apostrophe.
+    if (end === undefined || (ticks === 1 && LETTER.test(this.#text.charAt(start - 1)))) return undefined;
     const text = this.#text.slice(start + ticks, end - ticks);
     return this.#add(start, end, { type: "code", text: /^ .+ $/s.test(text) ? text.slice(1, -1) : text });
   }
@@ -123,18 +138,18 @@ class Line {
   #mention(start: number): number | undefined {
     if (LETTER.test(this.#text.charAt(start - 1)) || !/\S/.test(this.#text.charAt(start + 1))) return undefined;
     this.#context.spend(); // for the search
-    const person = this.#context.personAt?.(this.#text, start + 1);
-    if (!person) return undefined;
-    const end = start + 1 + person.name.length;
+    const found = this.#context.personAt?.(this.#text, start + 1);
+    if (!found) return undefined;
+    const { person, end } = found;
     return this.#add(start, end, { type: "mention", text: this.#text.slice(start, end), person });
   }
 
-  /** Names of emojis begin or end a word. Those in "user:lock:*" and "x[1:-1:]" are none. */
+  /** Names of emojis are words of their own, except for "yes:+1:". Those in "ERROR:key: 1" and "x[:-1:]" are none. */
   #emojis(start: number, end: number): number | undefined {
     const names = this.#text.slice(start, end);
-    const begins = !/[\w:[]/.test(this.#text.charAt(start - 1));
-    const ends = !/[\w:*{[\]<$%]/.test(this.#text.charAt(end));
-    if (!begins && (!ends || /^:\d/.test(names))) return undefined;
+    const [before, after] = [this.#text.slice(Math.max(0, start - NEAR), start), this.#text.slice(end, end + NEAR)];
+    const begins = !IN_WORD.before.test(before) || names.startsWith(":+1:");
+    if (!begins || IN_WORD.after.test(after)) return undefined;
     const shown = names.replace(/:([^:]+):/g, (typed, name: string) => this.#context.emojis?.get(name) ?? typed);
     return shown === names ? undefined : this.#add(start, end, shown);
   }
@@ -156,9 +171,16 @@ class Line {
   #mark(mark: string, start: number, end: number): void {
     if (!STYLES[mark]) return;
     const [before, after] = [this.#text.slice(Math.max(0, start - NEAR), start), this.#text.slice(end, end + NEAR)];
+    // A single mark ends in its line, unlike the stars of "5 €*" and its footnote.
+    const isNear = ({ mark: open, lineEnd }: Opener) => open.length > 1 || start < lineEnd;
+    this.#marks = this.#marks.filter(isNear);
     if (endsWords(mark, before, after) && this.#closeMarks(mark, start)) return;
-    if (!beginsWords(mark, before, after)) return;
-    this.#marks = [...this.#marks.filter((opener) => opener.mark !== mark), this.#open(mark, start)];
+    const begins = beginsWords(mark, before, after);
+    // After "*a*/*b", the next star would not close the first one. The underscore of "my_name" is no mark at all.
+    const isInName = mark === "_" && LETTER.test(before.slice(-1)) && LETTER.test(after.charAt(0));
+    const isStray = /\S$/.test(before) && !isInName;
+    if (begins || isStray) this.#marks = this.#marks.filter((opener) => opener.mark !== mark);
+    if (begins) this.#marks.push(this.#open(mark, start));
   }
 
   /** Ends what a mark has begun. "***" is "*" and "**" in either order. Returns whether anything has ended. */
@@ -171,7 +193,7 @@ class Line {
     let nodes = this.#close(opener, start, start + used.length);
     for (const type of STYLES[used] ?? []) nodes = [{ type, children: nodes }];
     const [stillOpen, toClose] = [opener.mark.slice(used.length), mark.slice(used.length)];
-    if (stillOpen) this.#marks.push({ mark: stillOpen, index: this.#nodes.push(stillOpen) - 1 });
+    if (stillOpen) this.#marks.push({ ...opener, mark: stillOpen, index: this.#nodes.push(stillOpen) - 1 });
     this.#nodes.push(...nodes);
     if (toClose) this.#closeMarks(toClose, start + used.length);
     return true;
@@ -187,7 +209,8 @@ function beginsWords(mark: string, before: string, after: string): boolean {
 
 function endsWords(mark: string, before: string, after: string): boolean {
   if (!/[^\s/([{]$/.test(before)) return false;
-  return mark.length > 1 ? !LETTER.test(after.charAt(0)) && !after.startsWith("(") : AFTER_WORD.test(after);
+  if (mark.length === 1) return AFTER_WORD.test(after);
+  return /\p{L}[:.!?]$/u.test(before) || (!LETTER.test(after.charAt(0)) && !after.startsWith("("));
 }
 
 /** Returns where the code or the braces end that begin at each index. */

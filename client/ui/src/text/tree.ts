@@ -28,8 +28,8 @@ export type Block =
 export interface Context {
   /** Pays for marks or blocks before they are read. It throws if the message has had its share. */
   spend: (count?: number) => void;
-  /** Returns the person whose name begins at an index. */
-  personAt?: (text: string, index: number) => Mention | undefined;
+  /** Returns the person whose name begins at an index, and where it ends. */
+  personAt?: (text: string, index: number) => { person: Mention; end: number } | undefined;
   emojis?: ReadonlyMap<string, string>;
 }
 

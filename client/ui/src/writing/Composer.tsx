@@ -4,7 +4,9 @@ import {
 } from "react";
 import { flushSync } from "react-dom";
 import { MAX_FILES } from "../check.js";
+import { DraftQuote } from "../messages/Quote.js";
 import type { ChatOptions, Person, StyleProps } from "../options.js";
+import { closable } from "../parts/escape.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
@@ -14,10 +16,10 @@ import { useOffers } from "../state/offers.js";
 import { useNames, usePeople } from "../state/people.js";
 import { useSelected } from "../state/store.js";
 import { chosenAfter, mentionedIn, withMentionable } from "../text/mentions.js";
-import { draftIn, EMPTY, updateDraft } from "./drafts.js";
+import { draftIn, EMPTY, trimmed, updateDraft } from "./drafts.js";
 import { tooLong } from "./Editor.js";
 import { EmojiPicker } from "./EmojiPicker.js";
-import { Field } from "./Field.js";
+import { Field, typeInto } from "./Field.js";
 import { hasMouse } from "./keys.js";
 import { FailedIn, WaitingIn } from "./Problems.js";
 import { sendDraft } from "./sending.js";
@@ -50,24 +52,27 @@ export const Composer = memo(forwardRef<HTMLDivElement, ComposerProps>(function 
 
 function Content({ channel, thread, placeholder, autoFocus }: OwnProps) {
   const { state, allowed, may } = useChannel(channel);
-  const { phase } = useStatus();
+  const [{ phase, signedIn }, me, labels] = [useStatus(), useMe(), useLabels()];
   // A client that has stopped may continue as another member.
   const isStopped = phase === "failed" || phase === "closed";
   // Until the first join, the rights are unknown, and people can begin to write.
-  const mayWrite = !isStopped && state !== "refused" && (allowed.length === 0 || may("publish"));
+  const isUnknown = !me && !signedIn;
+  const mayWrite = !isStopped && !isUnknown && state !== "refused" && (allowed.length === 0 || may("publish"));
   return (
     <>
       <FailedIn channel={channel} thread={thread} />
       <WaitingIn channel={channel} thread={thread} />
       <Status channel={channel} thread={thread} />
       {mayWrite && <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} />}
-      {!mayWrite && (isStopped ? <Disconnected mayRetry={phase === "failed"} /> : <ReadOnly />)}
+      {isStopped && <Disconnected mayRetry={phase === "failed"} />}
+      {!isStopped && isUnknown && <ReadOnly text={signedIn === false ? labels.signedOut : labels.loading} />}
+      {!isStopped && !isUnknown && !mayWrite && <ReadOnly text={labels.readOnly} />}
     </>
   );
 }
 
-function ReadOnly() {
-  return <div className="st-read-only" role="status"><Icon name="lock" /><span>{useLabels().readOnly}</span></div>;
+function ReadOnly({ text }: { text: string }) {
+  return <div className="st-read-only" role="status"><Icon name="lock" /><span>{text}</span></div>;
 }
 
 function Disconnected({ mayRetry }: { mayRetry: boolean }) {
@@ -103,7 +108,10 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
   const typing = useTyping(thread || !mayType ? null : channel);
   const hasFiles = useOffers("files", channel) || Boolean(options.upload);
   const place = { channel, thread };
-  const { text, people, uploads } = useSelected(session.drafts, (drafts) => draftIn(drafts, { place })) ?? EMPTY;
+  const { text, people, uploads, ...rest } = useSelected(session.drafts, (all) => draftIn(all, { place })) ?? EMPTY;
+  // A draft can be older than the room's rule, or than the app's options.
+  const [isOffered, isJoined] = [useOffers("quotes", channel), useChannel(channel).state === "joined"];
+  const quote = options.quotes !== false && (isOffered || !isJoined) ? rest.quote : undefined;
   const field = useRef<HTMLTextAreaElement>(null);
   const chooser = useRef<HTMLInputElement>(null);
   const [picker, setPicker] = useState<DOMRect>();
@@ -119,7 +127,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
     return () => controller.abort();
   }, [hasFiles]);
 
-  const excess = tooLong(text.trim(), options);
+  const excess = tooLong(trimmed(text), options);
   const mentioned = excess ? [] : mentionedIn(text, withMentionable(text, people, mentionable));
   const outsiders = members ? mentioned.filter(({ id }) => !members.includes(id)) : [];
   if (refusal && refusal === labels.lacksUpload && !uploads.some(hasFailed)) setRefusal("");
@@ -134,10 +142,10 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
 
   function send() {
     const draft = draftIn(session.drafts.get(), { place });
-    if (excess || !draft) return;
+    if (excess || !draft || (quote && !trimmed(text) && uploads.length === 0)) return;
     const isComplete = !draft.uploads.some(hasFailed);
     setRefusal(isComplete ? "" : labels.lacksUpload);
-    if (isComplete) sendDraft(session, { ...draft, people: mentioned }, options);
+    if (isComplete) sendDraft(session, { ...draft, people: mentioned, quote }, options);
   }
 
   /** Returns whether there was room for the files. */
@@ -172,21 +180,25 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
   }
 
   function onKeyDown(event: KeyboardEvent) {
-    if (event.key !== "ArrowUp" || text) return;
+    if (event.key !== "ArrowUp" || text || event.shiftKey || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     editLast?.();
   }
 
+  function removeQuote() {
+    updateDraft(session, { place }, { quote: undefined });
+    field.current?.focus();
+  }
+
   function insert(emoji: string) {
-    const { selectionStart = text.length, selectionEnd = text.length } = field.current ?? {};
-    flushSync(() => setText(text.slice(0, selectionStart) + emoji + text.slice(selectionEnd)));
-    field.current?.setSelectionRange(selectionStart + emoji.length, selectionStart + emoji.length);
-    setPicker(undefined);
+    flushSync(() => setPicker(undefined)); // Behind a dialog, the field can't get the focus.
+    if (field.current) typeInto(field.current, emoji);
   }
 
   return (
     <>
-      <div className="st-box" part="composer">
+      <div className="st-box" part="composer" {...closable(quote && removeQuote)}>
+        {quote && <DraftQuote place={place} mid={quote.mid} onRemove={removeQuote} />}
         <Uploads
           channel={channel} uploads={uploads}
           onRemove={(upload) => {

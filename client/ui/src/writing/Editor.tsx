@@ -8,7 +8,7 @@ import type { Options } from "../state/guard.js";
 import { useSelected } from "../state/store.js";
 import type { Draft, Slot } from "../state/work.js";
 import { chosenAfter, withMentionable } from "../text/mentions.js";
-import { contentOf, draftIn, otherFields, removeDraft, updateDraft } from "./drafts.js";
+import { contentOf, draftIn, otherFields, removeDraft, trimmed, updateDraft } from "./drafts.js";
 import { Field } from "./Field.js";
 import { doneIn } from "./uploading.js";
 import { Uploads } from "./Uploads.js";
@@ -61,7 +61,7 @@ export function Editor({ slot, message, unsaved, isAsked, onSave, onEnd }: Props
     onEnd();
   }
 
-  const problem = !text.trim() && files.length === 0 ? labels.emptyMessage : tooLong(text.trim(), options);
+  const problem = !text.trim() && files.length === 0 ? labels.emptyMessage : tooLong(trimmed(text), options);
 
   function save() {
     if (problem) return;
@@ -80,7 +80,7 @@ export function Editor({ slot, message, unsaved, isAsked, onSave, onEnd }: Props
         />
         <Field
           field={field} place={slot.place} aria-label={labels.editMessage} value={text}
-          onEnter={save}
+          onEnter={save} suggests={!message.mid} // An edit notifies nobody.
           onChange={(value, [chosen], caret) => (
             update({ text: value, people: chosenAfter(text, people, { text: value, caret, chosen }) }))}
         />

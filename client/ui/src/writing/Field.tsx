@@ -1,10 +1,12 @@
-import { type ComponentPropsWithoutRef, type KeyboardEvent, type RefObject, useId, useState } from "react";
-import { flushSync } from "react-dom";
+import {
+  type ComponentPropsWithoutRef, type FocusEvent, type KeyboardEvent, type RefObject, useId, useRef, useState,
+} from "react";
 import type { Person, Place } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { useLabels, useLayout } from "../state/context.js";
 import { useDistinct } from "../state/people.js";
-import { LETTER } from "../text/inline.js";
+import { nameBefore } from "../text/mentions.js";
+import { keyOf, spellingOf } from "../text/names.js";
 import { hasMouse, hasScreenKeyboard, isComposing } from "./keys.js";
 import { useSuggestions } from "./suggestions.js";
 
@@ -15,10 +17,12 @@ interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
   /** Also gets the person whose name was completed, if any, and where the change ends. */
   onChange: (value: string, mentioned: Person[], caret?: number) => void;
   onEnter: () => void;
+  /** Whether it completes names. Default: true. */
+  suggests?: boolean;
 }
 
 /** The field for a message's text. It completes names. Shift+Enter starts a new line. */
-export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...props }: Props) {
+export function Field({ field, place, value, onChange, onEnter, onKeyDown, suggests = true, ...props }: Props) {
   const [id, labels] = [useId(), useLabels()];
   const [caret, setCaret] = useState<number>();
   const [chosen, setChosen] = useState(0);
@@ -29,19 +33,18 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
   // not stay off on a phone, whose keyboard would suggest no words.
   const [autoComplete, setAutoComplete] = useState<"off" | undefined>("off");
 
-  const isSuggesting = caret !== undefined && value !== dismissed;
-  const written = value.slice(0, caret);
-  const unfinished = written.startsWith(finished) ? written.slice(finished.length) : written;
-  const typed = isSuggesting ? /(?<!\w)@(?! )([^@\n]{0,40})$/.exec(unfinished)?.[1] : undefined;
+  const completing = useRef<Person>(undefined);
+  const hadFocus = useRef(false);
+
+  const name = suggests && caret !== undefined && value !== dismissed ? nameBefore(value, caret) : undefined;
+  /** Where its "@" is. */
+  const start = (caret ?? 0) - (name?.length ?? 0) - 1;
+  const isFinished = start < finished.length && value.slice(0, caret).startsWith(finished);
+  const typed = isFinished ? undefined : name;
   const suggestions = useSuggestions(place, typed);
   const distinct = useDistinct()(suggestions);
   const index = chosen % suggestions.length;
   const active = suggestions[index];
-
-  // In a page from the server, people can type before the script has loaded.
-  useLayout(() => {
-    if (!value && field.current?.value) onChange(field.current.value, []);
-  }, []);
 
   useFittingHeight(field, value);
 
@@ -49,20 +52,34 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
   const noteCaret = () => setCaret(field.current?.selectionStart);
 
   function complete(person: Person) {
-    const before = `${value.slice(0, (caret ?? 0) - (typed?.length ?? 0))}${person.name} `;
-    const completed = before + value.slice(caret);
-    flushSync(() => onChange(completed, [person], before.length));
-    field.current?.setSelectionRange(before.length, before.length);
-    setDismissed(completed);
-    setFinished(before);
+    if (!field.current) return;
+    const mention = `@${spellingOf(person)} `;
+    field.current.setSelectionRange(start, caret ?? start);
+    completing.current = person;
+    typeInto(field.current, mention);
+    completing.current = undefined;
+    setDismissed(field.current.value);
+    setFinished(value.slice(0, start) + mention);
   }
 
-  /** Returns the only person whose whole name was typed, if a change ends it with a space or the like. */
+  /**
+   * Returns the only suggested person whose whole name a change has just spelled out, or has added a sign to. Whether
+   * the name goes on, as "Ann" does in "Ann Meyer", is decided when the message is sent.
+   */
   function spelledOut({ value: next, selectionStart }: HTMLTextAreaElement): Person[] {
-    const end = written.length;
-    const isEnd = selectionStart === end + 1 && next.startsWith(written) && !LETTER.test(next.charAt(end));
-    const named = suggestions.filter(({ name }) => isEnd && name.toLowerCase() === typed?.toLowerCase());
+    if (typed === undefined || !next.startsWith(value.slice(0, start + 1))) return [];
+    const written = next.slice(start + 1, selectionStart);
+    const [whole = [], before = []] = [written, written.slice(0, -1)]
+      .map((text) => suggestions.filter((person) => keyOf(person) === keyOf({ name: text })));
+    const named = whole.length > 0 ? whole : before;
     return named.length === 1 ? named : [];
+  }
+
+  /** Browsers put the caret before a text that the field had from the start. A click then moves it again. */
+  function onFocus({ currentTarget: element }: FocusEvent<HTMLTextAreaElement>) {
+    if (!hadFocus.current && element.selectionEnd === 0) element.setSelectionRange(value.length, value.length);
+    hadFocus.current = true;
+    if (!hasMouse()) setAutoComplete(undefined);
   }
 
   /** Returns what a key does here, if anything. */
@@ -93,10 +110,10 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
         ref={field} className="st-field" part="input" rows={1} dir={value ? "auto" : undefined} value={value}
         aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
         data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
-        autoComplete={autoComplete} onFocus={() => hasMouse() || setAutoComplete(undefined)}
+        autoComplete={autoComplete} onFocus={onFocus}
         onSelect={noteCaret} onKeyUp={noteCaret} onClick={noteCaret}
         onChange={({ target }) => {
-          onChange(target.value, spelledOut(target), target.selectionStart);
+          onChange(target.value, completing.current ? [completing.current] : spelledOut(target), target.selectionStart);
           setCaret(target.selectionStart);
           setChosen(0);
           if (!target.value.startsWith(finished)) setFinished("");
@@ -119,6 +136,14 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
       )}
     </>
   );
+}
+
+/** Replaces the selection as typing does. Only `execCommand` lets the user undo that. */
+export function typeInto(field: HTMLTextAreaElement, text: string): void {
+  field.focus();
+  if (document.execCommand?.("insertText", false, text)) return;
+  field.setRangeText(text, field.selectionStart, field.selectionEnd, "end");
+  field.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
 /** Stands in for `field-sizing`, which older browsers lack. */

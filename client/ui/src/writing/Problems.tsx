@@ -11,7 +11,7 @@ import { useSession } from "../state/current.js";
 import { isolate } from "../state/people.js";
 import { keyOf } from "../state/session.js";
 import { useStore } from "../state/store.js";
-import type { Change } from "../state/work.js";
+import { type Change, fateOf } from "../state/work.js";
 import { forget, outcomeOf, reasonOf, whyNotSent } from "./changes.js";
 import { discard, type List, retry } from "./sending.js";
 import { Awaited, Unsent } from "./Unsent.js";
@@ -55,7 +55,7 @@ export function Problems({ rooms, open }: { rooms: readonly RoomInfo[]; open: st
 
   return (
     <>
-      {problems.map(({ place, failed }) => (!failed.some(isStranded) && link(place, labels.notSent))
+      {problems.map(({ place, failed }) => (!failed.some(isStranded) && link(place, labels[fateOf(failed)]))
         || (place.channel !== open && <Failed key={keyOf(place)} failed={failed} />))}
       {changes.filter(({ error }) => error).map((change) => (
         link(placeOfMessage(change.channel, change), outcomeOf(change, labels))
@@ -123,7 +123,7 @@ function Failed({ failed }: Pick<Problem, "failed">) {
   const forAll = (action: typeof retry) => () => failed.forEach((item) => action(session, item, options));
   return (
     <div className="st-unsent">
-      <div className="st-error" role="alert">{isRefused ? labels.stranded : whyNotSent(failed[0], labels)}</div>
+      <div className="st-error" role="alert">{isRefused ? labels.stranded : whyNotSent(failed[0]!, labels)}</div>
       <blockquote className="st-lost" dir="auto" tabIndex={0}>{failed.map(summaryOf).join("\n")}</blockquote>
       {failed.map((item) => <Awaited key={item.key} channel={item.channel} item={item} />)}
       {!isRefused && <TextButton onClick={forAll(retry)}>{labels.retry}</TextButton>}

@@ -1,6 +1,7 @@
 import { type RefObject, useEffect, useState } from "react";
 import type { Attachment } from "../check.js";
 import { useAddress, useFileUrl } from "../files/addresses.js";
+import { FileName } from "../files/FileName.js";
 import { CheckedImage, isImage, StoredImage } from "../files/Picture.js";
 import { contains } from "../parts/dom.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
@@ -25,7 +26,7 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
           <li key={key} className="st-file" title={name}>
             {done && (isImage(done) || done.preview) ? <Thumbnail channel={channel} file={done} /> : NO_THUMBNAIL}
             <span className="st-name">
-              <bdi className="st-cut">{name}</bdi>
+              <FileName name={name} />
               {done && <span className="st-small">{labels.size(done.size)}</span>}
               {cancel && <progress className="st-progress" value={progress} aria-label={labels.uploading(name)} />}
               {!done && !cancel && <span className="st-error" role="alert">{error}</span>}

@@ -4,7 +4,7 @@
 import type { AllLabels } from "../labels.js";
 import type { ChatMessage } from "../options.js";
 import type { Session } from "../state/session.js";
-import { type Change, type Failure, interrupted } from "../state/work.js";
+import { type Change, type Failure, fateOf, interrupted } from "../state/work.js";
 
 /** Keeps a message's latest change until its request succeeds. */
 export function track({ changes }: Session, made: Change, request: Promise<unknown>): void {
@@ -22,9 +22,10 @@ export function forget({ changes }: Session, change: Change): void {
 
 export const outcomeOf = ({ content }: Change, labels: AllLabels) => (content ? labels.notChanged : labels.notDeleted);
 
-export function whyNotSent(item: ChatMessage | undefined, labels: AllLabels): string {
-  const error = item?.error;
-  return error?.code === "unprepared" ? labels.lacksUpload : labels.because(labels.notSent, reasonOf(error, labels));
+export function whyNotSent(item: ChatMessage, labels: AllLabels): string {
+  const { error } = item;
+  if (error?.code === "unprepared") return labels.lacksUpload;
+  return labels.because(labels[fateOf([item])], reasonOf(error, labels));
 }
 
 /** Only the backend's refusals are written for users. */

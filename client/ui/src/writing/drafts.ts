@@ -3,14 +3,13 @@
 import { type Attachment, type Content, fieldsOf, MAX_MENTIONS, type Mention } from "../check.js";
 import type { Store } from "../state/store.js";
 import type { Draft, Slot, Upload } from "../state/work.js";
-import { mentionedIn } from "../text/mentions.js";
+import { mentionedIn, withPlainSigns } from "../text/mentions.js";
+import { composed, spellingOf } from "../text/names.js";
 
 /** What this file needs of a session. */
 type Session = Record<"drafts" | "aside", Store<readonly Draft[]>>;
 
 export const EMPTY: Omit<Draft, keyof Slot> = { text: "", people: [], uploads: [] };
-/** A block of code whose closing fence ends its last line, as in Slack. Markdown would not close it. */
-const UNCLOSED = /^(```[^`\n]*\n(?:(?!```)[^])*[^\s`])```$/gm;
 
 const isSame = (a: Slot, b: Slot) => (
   a.edited === b.edited && a.sent === b.sent && a.place.channel === b.place.channel
@@ -20,16 +19,16 @@ export const draftIn = (drafts: readonly Draft[], slot: Slot) => drafts.findLast
 
 export function updateDraft({ drafts }: Session, slot: Slot, change: Partial<Draft>): void {
   const draft = { ...EMPTY, ...slot, ...draftIn(drafts.get(), slot), ...change };
-  const isKept = draft.text || draft.uploads.length > 0 || draft.edited || draft.sent;
+  const isKept = draft.text || draft.quote || draft.uploads.length > 0 || draft.edited || draft.sent;
   drafts.set([...drafts.get().filter((other) => !isSame(other, slot)), ...isKept ? [draft] : []]);
 }
 
 /** Adds to the stored drafts what was written before their member was known. */
 export function joinDrafts(stored: readonly Draft[], added: readonly Draft[]): Draft[] {
   function join(draft: Draft): Draft {
-    const { text, people, uploads } = draftIn(stored, draft) ?? EMPTY;
+    const { text, people, uploads, quote } = draftIn(stored, draft) ?? EMPTY;
     return {
-      ...draft, text: [text, draft.text].filter(Boolean).join("\n"), people: [...people, ...draft.people],
+      quote, ...draft, text: [text, draft.text].filter(Boolean).join("\n"), people: [...people, ...draft.people],
       uploads: [...uploads, ...draft.uploads],
     };
   }
@@ -50,9 +49,17 @@ export function updateUpload(session: Session, key: number, state: Partial<Uploa
   }
 }
 
+/** Removes the space around a text, but not the indent of its first line. */
+export function trimmed(typed: string): string {
+  const text = typed.trim();
+  const indent = typed.slice(0, typed.length - typed.trimStart().length).split(/[\r\n]/).at(-1) ?? "";
+  return text && (indent !== " " || text.includes("\n")) ? indent + text : text;
+}
+
 export function contentOf(typed: string, files: Attachment[], people: readonly Mention[]): Content {
-  const text = typed.trim().normalize().replace(UNCLOSED, "$1\n```");
-  const mentions = mentionedIn(text, people).slice(0, MAX_MENTIONS).map(({ id, name }) => ({ id, name }));
+  const text = withPlainSigns(composed(trimmed(typed)), people);
+  const mentions = mentionedIn(text, people).slice(0, MAX_MENTIONS)
+    .map((one) => ({ id: one.id, name: spellingOf(one) }));
   return { text, ...(files.length > 0 && { files }), ...(mentions.length > 0 && { mentions }) };
 }
 

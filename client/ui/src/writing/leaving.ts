@@ -1,5 +1,5 @@
-// A page takes its uploads with it, and a tab its waiting messages. So the browser asks before the user leaves.
-// Edits and deletions that wait end with their page, too.
+// A page takes its uploads with it, and waiting messages need a later page. So the browser asks before the user
+// leaves. Edits and deletions that wait end with their page, too.
 
 import type { Session } from "../state/session.js";
 

@@ -1,4 +1,5 @@
-// A reply's `notify` names the author of its thread, and those who have replied.
+// A reply's `notify` names the author of its thread, and those who have replied. In a room of two, it always
+// names the other person: replies are never unread, so nothing else would tell them.
 
 import { type Content, MAX_MENTIONS } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
@@ -24,7 +25,7 @@ export function notifyingNow(session: Session, { channel, thread }: Place, conte
   const isAnswered = room.allowed.length > 0;
   if (!thread || (isAnswered && !room.offers("mentions"))) return content;
   const known = session.participantsOf({ channel, thread });
-  const isComplete = room.state === "joined" && known?.isCurrent && known.hasEarlier;
+  const isComplete = room.state === "joined" && known?.isCurrent && known.hasEarlier && known.pair;
   return isComplete ? naming(content, known.ids, session.me.get()) : undefined;
 }
 

@@ -14,10 +14,17 @@ const RETRY_MS = 5_000;
 
 const isFresh = ({ at, again }: Unlisted) => again && Math.abs(Date.now() - at) < FRESH_MS;
 
+/** Only the tab of an upload has a note of it. In others, the id tells a gateway's file from one of the app. */
+function oldUpload({ unlisted, client }: Session, { ts }: OutboxItem, id: string): Unlisted | undefined {
+  const own = unlisted.get().find((one) => one.id === id);
+  if (own) return isFresh(own) ? undefined : own;
+  const isOld = Date.now() - ts >= FRESH_MS && client.offers("files") && /^[a-z2-7]{26}$/.test(id);
+  return isOld ? { id, key: Math.random(), at: ts } : undefined;
+}
+
 /** Returns a `prepare` if a message has uploads that are old, or from before a reload. It rejects if one is lost. */
 export function renewing(session: Session, item: OutboxItem): (() => Promise<Content>) | undefined {
-  const files = filesOf(item).map((done) => (
-    { done, old: session.unlisted.get().find((one) => one.id === done.id && !isFresh(one)) }));
+  const files = filesOf(item).map((done) => ({ done, old: oldUpload(session, item, done.id) }));
   if (!files.some(({ old }) => old)) return undefined;
   return async () => {
     const uploads = files.map(({ done, old }) => ({ key: old?.key ?? Math.random(), name: done.name, done }));

@@ -7,7 +7,7 @@ import type { Options } from "../state/guard.js";
 import type { Events, Session } from "../state/session.js";
 import type { Draft } from "../state/work.js";
 import { contentOf, otherFields, removeDraft, updateDraft } from "./drafts.js";
-import { afterLoading, notifying, notifyingNow } from "./notifying.js";
+import { afterLoading, naming, notifying, notifyingNow } from "./notifying.js";
 import { abandon, doneIn, hasFailed } from "./uploading.js";
 
 export type List = UsedMessages<Events>;
@@ -30,14 +30,27 @@ export function send(session: Session, place: Place, content: Content, options: 
 export function sendDraft(session: Session, draft: Draft, options: Options): void {
   const { place, text, people, uploads } = draft;
   const waits = uploads.some(({ done }) => !done);
-  const content = contentOf(text, waits ? [] : doneIn(uploads), people);
+  const content = quoting(session, draft, contentOf(text, waits ? [] : doneIn(uploads), people));
   if (waits) send(session, place, content, options, uploads);
   else if (content.text || content.files) send(session, place, payloadOf(content, place, options), options);
   removeDraft(session, draft);
 }
 
+/** Adds a draft's quote, and notifies its author. */
+function quoting({ client, me }: Session, { place, quote }: Draft, content: Content): Content {
+  if (!quote) return content;
+  const room = client.channel(place.channel);
+  // Until the first join, the rule is unknown. Without `notify`, it ignores the field.
+  const notifies = room.allowed.length === 0 || room.offers("mentions");
+  return naming({ ...content, quote: quote.mid }, notifies && quote.from ? [quote.from] : [], me.get());
+}
+
 function payloadOf(content: Content, place: Place, { payloadFields }: Options): Content {
-  return { ...otherFields(payloadFields?.(structuredClone(content), { ...place })), ...content };
+  const own = otherFields(payloadFields?.(structuredClone(content), { ...place }));
+  // The app's `notify` stays, and gets the author of a quote.
+  const { notify = [], ...rest } = content;
+  const payload = { ...own, ...rest };
+  return notify.length > 0 ? naming(payload, notify, "") : payload;
 }
 
 /** Returns a function that adds the files to a message's payload, or rejects once one of them has failed. */
@@ -91,7 +104,7 @@ export function retry(session: Session, item: ChatMessage, options: Options, wri
 export function discard(session: Session, item: ChatMessage, options: Options, writer?: Writer): void {
   (writer ?? session.outbox).discard(item);
   session.drafts.set(session.drafts.get().filter(({ edited }) => edited !== item.key));
-  if (item.error?.code !== "timeout") discardFiles(session, item, options); // It may have arrived.
+  if (!item.unconfirmed) discardFiles(session, item, options);
 }
 
 /** Gives up the files of a message that won't be sent. */

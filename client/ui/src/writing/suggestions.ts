@@ -8,6 +8,7 @@ import { useMe, useSession } from "../state/current.js";
 import { useOffers } from "../state/offers.js";
 import { usePeople } from "../state/people.js";
 import { keyOf } from "../state/session.js";
+import { peopleNamed } from "../text/names.js";
 
 const MAX_SUGGESTIONS = 6;
 const MAX_MEMBERS = 500;
@@ -47,7 +48,10 @@ function useFound(channel: string, typed: string | undefined): readonly Person[]
 
   if (typed === undefined || !found) return [];
   // Until the answer is there, Enter must not choose somebody who no longer matches.
-  return found.people.filter(({ name }) => found.query === typed || name.toLowerCase().includes(typed.toLowerCase()));
+  const named = peopleNamed(typed, found.people);
+  if (found.query !== typed) return named;
+  // The app's order stays, except that a whole name comes first.
+  return [...new Set([...named.filter(({ name }) => name.length <= typed.length), ...found.people])];
 }
 
 /** Those who have written last come first, beginning with the thread, and then those who are present. */
@@ -66,16 +70,7 @@ function useKnown({ channel, thread }: Place, typed: string | undefined): readon
     .flatMap(({ from }) => from ?? []).reverse();
   const seen = [...authors, ...present].filter((id) => !hasAll || members.has(id));
   const listed = new Map(mentionable?.map((one) => [one.id, one]));
-  return [...new Set([...seen, ...members])].slice(0, person ? MAX_ASKED : undefined).map(personOf)
-    .flatMap((one) => (one.name === labels.someone ? listed.get(one.id) ?? [] : one))
-    .filter(({ name }) => hasWord(name, typed));
-}
-
-const plain = (text: string) => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase();
-
-/** Reports whether a word of a name begins with a text. In scripts without spaces, it can begin anywhere. */
-function hasWord(name: string, start: string): boolean {
-  const [whole, part] = [plain(name), plain(start)];
-  const at = whole.indexOf(part);
-  return at === 0 || (at > 0 && whole.split(part).slice(0, -1).some((before) => !/\p{Cased}$/u.test(before)));
+  const known = [...new Set([...seen, ...members])].slice(0, person ? MAX_ASKED : undefined).map(personOf)
+    .flatMap((one) => (one.name === labels.someone ? listed.get(one.id) ?? [] : one));
+  return peopleNamed(typed, known);
 }

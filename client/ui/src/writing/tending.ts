@@ -5,6 +5,7 @@ import { forget, track } from "./changes.js";
 import { askBeforeLeaving } from "./leaving.js";
 import { afterLoading } from "./notifying.js";
 import { forgetListed, renewing } from "./renewing.js";
+import { keepDrafts } from "./stored.js";
 
 export function tendMessages(session: Session): void {
   const { outbox, unsent, providers } = session;
@@ -18,6 +19,7 @@ export function tendMessages(session: Session): void {
   });
   session.changes.subscribe(() => resumeTakingBack(session));
   askBeforeLeaving(session);
+  keepDrafts(session);
 }
 
 /** Taking a reaction back waits as long as adding one, also through a reload. Each step leads here again. */

@@ -1,6 +1,7 @@
 // Uploads a file, with the app's `upload` or to the gateway. It goes on without a component, and follows its draft
 // into the queue.
 
+import { removeLocation } from "@starling/client/files";
 import { type Attachment, fieldsOf, filesOf } from "../check.js";
 import { refusalOf, store } from "../files/storing.js";
 import type { Place } from "../options.js";
@@ -14,7 +15,7 @@ export const doneIn = (uploads: readonly Upload[]) => uploads.flatMap(({ done })
 
 /** Adds a file to a composer's draft, and uploads it. */
 export function attach(session: Session, place: Place, file: File, options: Options): void {
-  const { upload, maxFileBytes = Infinity, labels } = options;
+  const { upload, maxFileBytes = Infinity, keepLocation, labels } = options;
   const key = Math.random();
   const update = (state: Partial<Upload>) => updateUpload(session, key, state);
 
@@ -34,7 +35,10 @@ export function attach(session: Session, place: Place, file: File, options: Opti
     onProgress();
     const context = { channel: place.channel, signal, onProgress };
     try {
-      const done = upload ? describe(file, await upload(file, context)) : await store(session, file, context);
+      const given = upload && !keepLocation ? (await removeLocation(file)).file : file;
+      signal.throwIfAborted();
+      const done = upload
+        ? describe(given, await upload(given, context)) : await store(session, file, context, keepLocation);
       const unlisted = { id: done.id, key, at: Date.now(), again: () => void start() };
       if (!upload) session.unlisted.set([...session.unlisted.get(), unlisted]);
       update({ done });

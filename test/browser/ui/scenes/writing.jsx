@@ -10,7 +10,7 @@ const ODD = { 'null.txt': () => null, 'seven.txt': async () => ({ id: 7 }), 'thr
 
 const OPTIONS = {
   upload: (file, { signal, onProgress }) => ODD[file.name] ? ODD[file.name]() : new Promise((resolve, reject) => {
-    uploads[file.name] = { resolve, reject, onProgress };
+    uploads[file.name] = { file, resolve, reject, onProgress };
     signal.addEventListener('abort', () => log.push(`aborted ${file.name}`));
   }),
   payloadFields: ({ files = [] }, { channel }) => ({ order: `${channel} ${files.length}`, text: 'ours', files: 'ours' }),

@@ -87,3 +87,18 @@ export function taggedAvif({ brand = "avif", exifLength } = {}) {
     box("idat", XMP)));
   return bytes(head(head(0).length + 8), box("mdat", RED, item), box("mpvd", SECRET));
 }
+
+/** A video with the tags of Android, Apple, Samsung and editors, and the track of an action camera. */
+export function taggedMovie(start = box("ftyp", "mp42\0\0\0\0")) {
+  const track = (kind, ...tables) => box("mdia", fullBox("hdlr", 0, u32(0), kind), box("minf", box("stbl", ...tables)));
+  const [first, size] = [start.length + 8 + "frames".length, SECRET.length];
+  const samples = [
+    fullBox("stsd", 0, "gpmd"), fullBox("stsc", 0, ...[2, 1, 1, 1, 2, 2, 1].map(u32)), fullBox("stsz", 0, ...[0, 3, size, size, size].map(u32)),
+    fullBox("stco", 0, ...[2, first, first + size + "more frames".length].map(u32)),
+  ];
+  const tags = fullBox("meta", 0, box("hdlr", "mdir"), box("ilst", box("\xa9nam", "A title"), box("\xa9xyz", SECRET), box("\0\0\0\x01", SECRET)));
+  return bytes(start, box("mdat", "frames", SECRET, "more frames", SECRET, SECRET), box("free", SECRET),
+    box("moov", box("mvhd"), box("trak", box("tkhd", "matrix"), track("vide"), box("udta", box("loci", SECRET)), box("meta", SECRET)),
+      box("trak", track("meta", ...samples)), box("udta", box("\xa9xyz", SECRET), tags), box("meta", box("keys"), box("ilst", SECRET))),
+    box("uuid", XMP), u32(1), "sefd", u32(0), u32(16 + size), SECRET);
+}

@@ -1,53 +1,18 @@
 // Overwrites the metadata of HEIC and AVIF files (ISO 23008-12). Nothing can be cut out, because
 // their tables have positions in the file. The orientation and colours are properties, which stay.
-//
-// The tracks of an animation ("moov") stay as they are, with any metadata of their own.
 
+import { blankBox, bodyOf, boxesIn, Reader } from "./boxes.js";
 import { blankExif, textAt } from "./exif.js";
+import { blankTags } from "./movie.js";
 
 const PICTURE_BOXES = new Set(["ftyp", "meta", "mdat", "moov"]);
 const EMPTY_XMP = '<x:xmpmeta xmlns:x="adobe:ns:meta/"><rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#"/>'
   + "</x:xmpmeta>";
 
-interface Box {
-  type: string;
-  /** With and without its header. */
-  whole: Uint8Array;
-  body: Uint8Array;
-}
-
 interface Part {
   type: string;
   part: Uint8Array;
   isFirst: boolean;
-}
-
-/** Reads big-endian fields, and throws a RangeError at the end. */
-class Reader {
-  at = 0;
-
-  constructor(private readonly bytes: Uint8Array) {}
-
-  take(length: number): Uint8Array {
-    if (this.at + length > this.bytes.length) throw new RangeError("truncated box");
-    this.at += length;
-    return this.bytes.subarray(this.at - length, this.at);
-  }
-
-  number(length: number): number {
-    return this.take(length).reduce((sum, byte) => sum * 256 + byte, 0);
-  }
-
-  /** Reads a box's version, and skips its flags. */
-  version(): number {
-    return this.number(4) >>> 24;
-  }
-
-  /** Reads two numbers of four bits. */
-  halves(): [number, number] {
-    const byte = this.number(1);
-    return [byte >> 4, byte & 15];
-  }
 }
 
 /** Returns the file without metadata, or undefined if it cannot tell where that is. */
@@ -57,14 +22,14 @@ export function blankHeif<B extends Uint8Array>(bytes: B): { bytes: B; mayMove: 
     for (const { type, whole, body } of boxesIn(bytes)) {
       end += whole.length;
       mayMove ||= type === "moov";
-      if (type === "meta") {
+      if (type === "moov") {
+        blankTags(body);
+      } else if (type === "meta") {
         if (hasItems) return undefined;
         hasItems = true;
         blankItems(bytes, body.subarray(4));
       } else if (!PICTURE_BOXES.has(type)) {
-        // For example, the video of a motion photo.
-        whole.set(new TextEncoder().encode("free"), 4);
-        body.fill(0);
+        blankBox({ type, whole, body }); // For example, the video of a motion photo.
       }
     }
   } catch (error) {
@@ -73,24 +38,6 @@ export function blankHeif<B extends Uint8Array>(bytes: B): { bytes: B; mayMove: 
   }
   bytes.fill(0, end);
   return hasItems ? { bytes, mayMove } : undefined;
-}
-
-/** Ends at bytes that are no box. The last box may be truncated. */
-function* boxesIn(bytes: Uint8Array): Generator<Box> {
-  for (let rest = bytes; rest.length >= 8;) {
-    const reader = new Reader(rest);
-    let size = reader.number(4) || rest.length;
-    const type = textAt(reader.take(4), 0, 4);
-    if (size === 1) size = reader.number(8);
-    if (size < reader.at) return;
-    yield { type, whole: rest.subarray(0, size), body: rest.subarray(reader.at, size) };
-    rest = rest.subarray(size);
-  }
-}
-
-function bodyOf(parent: Uint8Array, wanted: string): Uint8Array {
-  for (const { type, body } of boxesIn(parent)) if (type === wanted) return body;
-  throw new RangeError(`not found: ${wanted}`);
 }
 
 function blankItems(file: Uint8Array, meta: Uint8Array): void {

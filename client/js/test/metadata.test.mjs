@@ -1,10 +1,12 @@
-// The structure of pictures. test/browser/photo.test.mjs checks that real ones look the same afterwards.
+// The structure of pictures and videos. test/browser/photo.test.mjs checks that real ones look the same afterwards.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatOf, removeMetadata } from "../dist/files/metadata.js";
+import { removeLocation } from "@starling/client/files";
+import { formatOf, removeMetadata } from "../build/files/metadata.js";
+import { patchesOf } from "../build/files/movie.js";
 import {
-  box, exif, pngChunk, RED, SECRET, segment, taggedAvif, taggedJpeg, taggedPng, taggedWebp, webpChunk,
+  box, exif, pngChunk, RED, SECRET, segment, taggedAvif, taggedJpeg, taggedMovie, taggedPng, taggedWebp, webpChunk,
 } from "./lib/pictures.mjs";
 
 const bytes = (...parts) => Buffer.concat(parts.map((part) => Buffer.from(part, "latin1")));
@@ -88,4 +90,44 @@ test("a table cannot ask for more work than its file has bytes", () => {
     box("iloc", "\0\0\0\0\0\0\xff\xff", "\0\x01\0\0\xff\xff".repeat(0xffff))));
   assert.equal(clean(file("Exif")), undefined);
   assert.deepEqual(clean(file("hvc1")).bytes, file("hvc1"));
+});
+
+const without = async (file) => Buffer.from(await (await removeLocation(new Blob([file]))).file.arrayBuffer());
+
+test("a video loses its tags and its measurements, and all else stays in its place", async () => {
+  for (const start of [box("ftyp", "mp42\0\0\0\0"), box("ftyp", "qt  \0\0\0\0"), box("wide")]) {
+    const file = taggedMovie(start);
+    const result = await without(file);
+    assert.ok(!result.includes(SECRET) && !result.includes("gpmd"));
+    assert.equal(result.length, file.length);
+    for (const kept of ["frames", "more frames", "matrix", "vide", "A title"]) assert.equal(result.indexOf(kept), file.indexOf(kept), kept);
+    assert.deepEqual(await without(result), result);
+  }
+  const { file } = await removeLocation(new File([taggedMovie()], "a.mov", { type: "video/quicktime", lastModified: 7 }));
+  assert.deepEqual([file.name, file.type, file.lastModified], ["a.mov", "video/quicktime", 7]);
+});
+
+test("what only begins like a picture or a video stays as it is", async () => {
+  for (const file of [bytes("The free text"), taggedMovie(box("ftyp", "crx ")), bytes(png().subarray(0, 33), "\0\0\0\0 no chunk"), bytes("")]) {
+    assert.deepEqual(await without(file), file);
+  }
+});
+
+test("the work for a video grows no faster than its boxes", async () => {
+  // Other processes don't add to the CPU's time.
+  const file = Buffer.concat(Array(50_000).fill(box("moov")));
+  const before = process.cpuUsage();
+  const patches = await patchesOf(async (at, length) => file.subarray(at, at + length), file.length);
+  assert.equal(patches.length, 50_000);
+  assert.ok(process.cpuUsage(before).user < 7e6);
+});
+
+test("no damage to a video causes an error, or changes its length", async () => {
+  let seed = 1;
+  const below = (limit) => (seed = (seed * 48_271) % 0x7fffffff) % limit;
+  for (let round = 0; round < 500; round++) {
+    const file = taggedMovie().subarray(0, round % 4 ? undefined : -below(500));
+    for (let changes = below(6); changes > 0; changes--) file[below(file.length || 1)] = [0, 1, 0xff, below(256)][below(4)];
+    assert.equal((await without(file)).length, file.length, `round ${round}`);
+  }
 });

@@ -101,6 +101,10 @@ function cleanPng(bytes: Bytes): Clean {
   for (let at = 8, type = ""; at + 8 <= bytes.length && type !== "IEND";) {
     const end = at + 12 + view.getUint32(at);
     type = textAt(bytes, at + 4, 4);
+    if (!/^[a-z]{4}$/i.test(type)) {
+      kept.add(at, bytes.length); // What follows is no PNG, and not ours to discard.
+      break;
+    }
     mayMove ||= type === "acTL";
     const size = type === "eXIf" && end <= bytes.length ? blankExif(bytes.subarray(at + 8, end - 4)) : 0;
     if (size > 0) {

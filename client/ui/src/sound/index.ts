@@ -1,0 +1,20 @@
+// The sound for new messages, for pages without the components. It needs no React.
+
+import type { Starling } from "@starling/client";
+import { holdInbox } from "@starling/client/sharing";
+import { type IncomingOptions, Watcher } from "./incoming.js";
+
+export type { Incoming, IncomingOptions } from "./incoming.js";
+export { isSoundOn, setSoundOn } from "./setting.js";
+
+/** Plays a sound for new messages, and reports them. Returns a function that stops it. */
+export function watchIncoming<E extends object>(client: Starling<E>, options: IncomingOptions = {}): () => void {
+  const watcher = new Watcher(client, options);
+  const [inbox, release] = holdInbox(client, { whileHidden: true });
+  const stop = inbox.on("change", () => watcher.look(inbox.entries));
+  return () => {
+    stop();
+    release();
+    watcher.close();
+  };
+}

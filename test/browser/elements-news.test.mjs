@@ -1,0 +1,63 @@
+// The sound, quotes and "Mark as unread" in the custom elements.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { until } from './lib/browser.mjs';
+import { badge, useApp } from './lib/elements-site.mjs';
+import { AUTOPLAY, listen, played, sounds } from './lib/sound.mjs';
+import { act, button, entry, gone, joined, message, say } from './lib/ui-steps.mjs';
+
+const app = useApp({ flags: [AUTOPLAY] });
+
+async function prepare(page) {
+  await listen(page);
+  await page.addInitScript(() => document.addEventListener('starling-incoming', (event) => {
+    const { text } = event.detail.payload;
+    globalThis.incoming.push(text);
+    if (text === 'Hush') event.preventDefault();
+  }));
+}
+
+const reported = (page, ...texts) => until(() => page.evaluate('incoming'), (all) => `${all}` === `${texts}`, 'the events');
+
+test("a closed popup plays the sound for its room without the chat's file, unless the page prevents it", async () => {
+  const { member, channel } = await app.member();
+  const other = await app.site.room('Other', member);
+  const popup = (more) => `<starling-popup token-url="/token" channel="${channel}" ${more}></starling-popup>`;
+  const [page, quiet] = [await app.open(member, popup(''), { prepare }), await app.open(member, popup('sound="false"'), { prepare })];
+  for (const one of [page, quiet]) await badge(one, 1).waitFor();
+  await app.site.say(other, 'ben', 'Elsewhere');
+  await app.site.say(channel, 'ben', 'Hush');
+  for (const one of [page, quiet]) await reported(one, 'Hush');
+  assert.equal(await sounds(page), 0);
+  await app.site.say(channel, 'ben', 'Hello');
+  await played(1, page);
+  await reported(quiet, 'Hush', 'Hello');
+  assert.deepEqual([await sounds(quiet), page.files], [0, ['starling-ui.js']]);
+});
+
+test('a chat quotes, searches its room and marks it as unread, and only reports what is out of view', async () => {
+  const { member, channel } = await app.member();
+  const other = await app.site.room('Other', member);
+  const page = await app.open(member, `<starling-chat token-url="/token" channel="${channel}"></starling-chat>`, { prepare });
+  await joined(page);
+  await act(message(page, 'Welcome'), 'Quote');
+  await say(page, 'Thanks');
+  await message(page, 'Thanks').getByRole('button', { name: /Welcome/ }).click();
+  await page.locator('[data-target=true]:focus').filter({ hasNotText: 'Thanks' }).waitFor();
+  await app.site.say(channel, 'ben', 'In view');
+  await message(page, 'In view').waitFor();
+  await app.site.say(other, 'ben', 'Elsewhere');
+  await reported(page, 'Elsewhere');
+
+  const client = await app.site.connect(member);
+  await until(() => client.search('welcome'), ({ messages }) => messages.length > 0, 'the index');
+  await button(page, 'Search this room').click();
+  await page.getByRole('searchbox', { name: 'Search this room' }).fill('welcome');
+  await page.getByRole('dialog').getByRole('button', { name: /Welcome/ }).click();
+  await gone(page.getByRole('dialog'));
+  await button(page, 'Settings').click();
+  await button(page, 'Mark as unread').click();
+  await page.getByText('Choose a chat').waitFor();
+  await badge(entry(page, 'Launch'), 1).waitFor();
+});
