@@ -1,4 +1,4 @@
-# golangci-lint, pinned in hack/tools/conda.txt. `make lint` runs it, `make fmt` applies the formatters.
+# golangci-lint, pinned in hack/tools. `make lint` runs it, `make fmt` applies the formatters.
 version: "2"
 
 run:
@@ -106,10 +106,6 @@ linters:
     misspell:
       locale: US
 
-    modernize:
-      disable:
-        - fmtappendf # []byte(fmt.Sprintf(…)) is just as clear
-
     nakedret:
       max-func-lines: 0
 
@@ -184,7 +180,7 @@ linters:
       - linters: [lll]
         source: '^\s*// \+kubebuilder:'
       # Tests contain tables, deliberate misspellings, general helpers, and recorded responses that need no Close.
-      - linters: [bodyclose, errcheck, gochecknoglobals, gosec, misspell, noctx, unparam]
+      - linters: [bodyclose, errcheck, errchkjson, gochecknoglobals, gosec, misspell, noctx, unparam]
         path: _test\.go$|^test/
       - linters: [forbidigo]
         path: _test\.go$|^test/
@@ -202,7 +198,7 @@ formatters:
     goimports:
       local-prefixes: [github.com/starling-realtime/starling]
     gofumpt:
-      extra-rules: true
+      extra: {group-params: true, clothe-returns: true}
   exclusions:
     generated: strict
 

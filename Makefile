@@ -21,7 +21,7 @@ chat: build-starling ## Start the chat of examples/chat (needs node; DATABASE_UR
 	@hack/chat.sh
 
 .PHONY: ai-chat
-ai-chat: build-starling ## Start the AI chat of examples/ai-chat (needs node 22)
+ai-chat: build-starling ## Start the AI chat of examples/ai-chat (needs node)
 	@hack/ai-chat.sh
 
 .PHONY: next
@@ -216,7 +216,7 @@ check-generated: ## Fail if generated files, go.mod or go.sum are out of date
 	@hack/check-generated.sh
 
 .PHONY: check-compat
-check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones)
+check-compat: ## Check that programs of the release work, and data of all releases opens (RELEASES=all also builds older ones)
 	CHECK_COMPAT=$(or $(RELEASES),latest) go test -vet=off -count=1 -parallel 4 -timeout 1h ./test/compat
 
 .PHONY: check-platforms

@@ -37,6 +37,9 @@ func (ch *Channel) change(ctx context.Context, typ, mid string, more []byte) (*R
 	ch.c.mu.Lock()
 	ch.c.lastSeq++
 	r.seq = ch.c.lastSeq
+	if typ == "delete" { // it waits for the database, and a repetition could give the message another ID
+		ch.changeUnstored(mid, nil)
+	}
 	err := ch.enqueue(r)
 	ch.c.mu.Unlock()
 	if err == nil {

@@ -2,7 +2,6 @@ package client_test
 
 import (
 	"encoding/json"
-	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,7 +13,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // async runs fn in the background. The returned function waits for its result.
@@ -293,6 +292,7 @@ func TestChangesOnGateways(t *testing.T) {
 	}).Servers
 	enter := func(i int, member string) (*client.Client, *client.Channel, *record) {
 		claims := jwt.MapClaims{"sub": member, "exp": time.Now().Add(time.Hour).Unix(), "info": map[string]int{"n": i}}
+		claims["channels"] = []string{"*"}
 		signed, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(key))
 		require.NoError(t, err)
 		c, saw := connect(t, "ws://"+servers[i].Address(), client.Options{Token: signed}), &record{}
@@ -345,17 +345,6 @@ func TestChangesOnGateways(t *testing.T) {
 	require.NoError(t, ann.Delete(within(t), like))
 	eventually(t, func() bool { return len(of[client.Deleted](saw)) == 2 }, "the deletion does not arrive")
 	require.Equal(t, mids[0], of[client.Deleted](saw)[1].About)
-}
-
-// An earlier gateway would return the latest messages instead.
-func TestPagesNeedAGatewayThatKnowsThem(t *testing.T) {
-	play(t, func(t *testing.T, s *script) {
-		_, p, ch, _ := s.start()
-		page := async(func() (client.Page, error) { return ch.Page(t.Context(), client.PageOptions{After: "m1"}) })
-		p.reply(p.expect("history"), `{"messages":[],"more":false}`)
-		_, err := page()
-		require.ErrorIs(t, err, errors.ErrUnsupported)
-	})
 }
 
 // A deletion that finds nothing has only succeeded if an earlier attempt can have had an effect.

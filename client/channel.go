@@ -78,6 +78,7 @@ type Channel struct {
 	ownData    []byte // the member's data, or nil if this client has not set any
 	updates    []*update
 	open       map[string]*openMessage // by message id
+	repeater
 	publishQueue
 	presence
 	ownTyping ownTyping
@@ -271,6 +272,10 @@ func (ch *Channel) endLocally(err error) {
 func (ch *Channel) dropRequests(err error) {
 	ch.ownTyping.stop()
 	ch.failQueued(err)
+	ch.nextRepeat.stop()
+	for len(ch.unstored) > 0 {
+		ch.forgetUnstored(ch.unstored[0])
+	}
 	for _, u := range ch.updates {
 		u.done <- err
 	}

@@ -35,26 +35,27 @@ type Client struct {
 
 	tokenLimiter *rate.Limiter // for TokenFunc
 
-	mu           sync.Mutex
-	err          error   // why the client has ended
-	conns        []*conn // in use, oldest first
-	channels     map[string]*Channel
-	seen         recentIDs
-	direct       directEvents
-	throttle     throttle
-	timers       map[*timer]struct{}
-	queries      map[*query]struct{} // without an answer
-	inboxes      []*inbox
-	lastSeq      uint64        // of channels and publishes
-	queued       int           // bytes of publishes without an answer
-	flushed      chan struct{} // closed when queued becomes 0
-	member       string        // of the last connection
-	features     []Feature     // of the last connection
-	token        string        // the last one, unless it was refused
-	tokenRefused bool          // since the last stable connection
-	renewalLost  bool          // the connection ended during a renewal
-	lastErr      error
-	stats        Stats
+	mu            sync.Mutex
+	err           error   // why the client has ended
+	conns         []*conn // in use, oldest first
+	channels      map[string]*Channel
+	seen          recentIDs
+	direct        directEvents
+	throttle      throttle
+	timers        map[*timer]struct{}
+	queries       map[*query]struct{} // without an answer
+	inboxes       []*inbox
+	lastSeq       uint64        // of channels and publishes
+	queued        int           // bytes of publishes without an answer
+	unstoredBytes int           // see [unstored]
+	flushed       chan struct{} // closed when queued becomes 0
+	member        string        // of the last connection
+	features      []Feature     // of the last connection
+	token         string        // the last one, unless it was refused
+	tokenRefused  bool          // since the last stable connection
+	renewalLost   bool          // the connection ended during a renewal
+	lastErr       error
+	stats         Stats
 }
 
 // New returns a client that connects in the background. The URL's scheme is ws, wss, http or https,
@@ -279,10 +280,6 @@ type Stats struct {
 	Retries int64
 	// Delayed counts publishes that were sent again because a gateway had asked to try later.
 	Delayed int64
-	// PutOff is the same as Delayed.
-	//
-	// Deprecated: Use Delayed.
-	PutOff int64
 	// BadFrames counts frames that could not be read.
 	BadFrames int64
 }
@@ -292,7 +289,7 @@ func (c *Client) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.stats
-	s.Dropped, s.PutOff = c.dropped.Load(), s.Delayed
+	s.Dropped = c.dropped.Load()
 	return s
 }
 

@@ -63,11 +63,20 @@ func (c *Client) publicURL() string {
 	return u.Scheme + "://" + u.Host + u.Path
 }
 
+// maxTokenBytes is the limit of gateways.
+const maxTokenBytes = 8 << 10
+
 // dial opens a connection and waits for the gateway's welcome.
 func (c *Client) dial(ctx context.Context) (*conn, error) {
 	token, err := c.currentToken(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if len(token) > maxTokenBytes { // a gateway or a proxy would only say that the header is too large
+		return nil, &HandshakeError{
+			Status:  http.StatusBadRequest,
+			Message: fmt.Sprintf("token of %d bytes is over the limit of %d", len(token), maxTokenBytes),
+		}
 	}
 	header := c.opts.Header.Clone()
 	if header == nil {

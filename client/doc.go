@@ -20,7 +20,9 @@
 //     connections for a while. No message is lost or repeated, and nobody sees the member leave.
 //   - Publishes of a channel are sent in order. If an answer is lost, the client retries with the
 //     same key, so that the publish happens once. A rate-limited publish is sent again when the
-//     gateway allows it; only publishes that were already in flight may overtake it.
+//     gateway allows it, and no later one with a key overtakes it.
+//   - In a kept channel, a publish that the database has not confirmed succeeds, and is repeated in
+//     the background until it is stored, the channel is left or the client is closed.
 //   - Publishes wait while there is no connection, up to a number of bytes. After that they fail
 //     with [ErrQueueFull].
 //   - Each channel's events arrive in order, one at a time. If publishes may be missing, there is a

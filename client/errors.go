@@ -55,6 +55,8 @@ const (
 type Error struct {
 	Code    Code
 	Message string
+	// Reason tells errors with the same code apart: see docs/protocol.md. It may be empty.
+	Reason  string
 	Channel string
 	// Request is the type of the refused request.
 	Request string
@@ -62,6 +64,8 @@ type Error struct {
 	RetryAfter time.Duration
 	// LimitBytes is the size limit that a file exceeds; 0 if unknown.
 	LimitBytes int64
+
+	scope string
 }
 
 // Error returns the code and the message.
@@ -74,7 +78,7 @@ func (e *Error) temporary() bool { return e.Code == CodeRateLimited || e.Code ==
 
 // isAboutChannel reports whether a temporary refusal leaves the client's other channels unaffected.
 func (e *Error) isAboutChannel() bool {
-	return e.Channel != "" && (e.Code == CodeUnavailable || strings.Contains(e.Message, "perChannel"))
+	return e.Channel != "" && e.scope != "connection" && (e.scope != "" || e.Code == CodeUnavailable)
 }
 
 // A HandshakeError means that a gateway or proxy refused the connection.

@@ -13,6 +13,8 @@ const (
 	FeatureFiles Feature = "files"
 	// FeatureSearch is for [Client.Search]. It requires search.
 	FeatureSearch Feature = "search"
+	// FeatureQuotes is for [Item.Quoted]. It requires quotes.
+	FeatureQuotes Feature = "quotes"
 )
 
 // Offers reports whether the gateway has a feature in any of its channels. That stays while there

@@ -20,7 +20,9 @@ type frame struct {
 	Payload json.RawMessage `json:"payload"`
 	TS      int64           `json:"ts"`
 	About   string          `json:"about"`
-	// Related and Counts are only in pages.
+	// Related, Counts and Quoted are only in pages, and Gone only in Quoted.
+	Quoted  *frame         `json:"quoted"`
+	Gone    bool           `json:"gone"`
 	Related []frame        `json:"related"`
 	Counts  map[string]int `json:"counts"`
 	// Unread is only in a list of mentions.
@@ -53,13 +55,14 @@ type body struct {
 	Data json.RawMessage `json:"data"`
 
 	// reconnect
-	Reason    string `json:"reason"`
+	Reason    string `json:"reason"` // also in errors
 	AfterMs   int64  `json:"afterMs"`
 	OverlapMs int64  `json:"overlapMs"`
 
 	// error
 	Code         Code   `json:"code"`
 	Message      string `json:"message"`
+	Scope        string `json:"scope"`
 	Request      string `json:"request"`
 	RetryAfterMs int64  `json:"retryAfterMs"`
 	LimitBytes   int64  `json:"limitBytes"`
@@ -68,6 +71,7 @@ type body struct {
 	MID          string   `json:"mid"`
 	NewlyPresent bool     `json:"newlyPresent"`
 	Partial      bool     `json:"partial"`
+	Kept         bool     `json:"kept"`
 	NowAbsent    bool     `json:"nowAbsent"`
 	Recovered    bool     `json:"recovered"`
 	Offset       string   `json:"offset"` // also in gap, starling:position and changes
@@ -75,7 +79,7 @@ type body struct {
 	// Messages, More and Newer answer a history request.
 	Messages []frame `json:"messages"`
 	More     bool    `json:"more"`
-	Newer    *bool   `json:"newer"`
+	Newer    bool    `json:"newer"`
 	// Unread and Read answer an unread request.
 	Unread unreadCounts      `json:"unread"`
 	Read   map[string]string `json:"read"`
@@ -242,7 +246,7 @@ func (b *body) parseTyping() error {
 // err returns the error in an error frame.
 func (b *body) err() *Error {
 	return &Error{
-		Code: b.Code, Message: b.Message, Channel: b.Channel, Request: b.Request,
+		Code: b.Code, Message: b.Message, Channel: b.Channel, Request: b.Request, Reason: b.Reason, scope: b.Scope,
 		RetryAfter: millis(b.RetryAfterMs, maxRetryAfter), LimitBytes: b.LimitBytes,
 	}
 }

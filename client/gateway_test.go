@@ -10,7 +10,7 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // patience limits every wait of a test. Only failing tests take that long.

@@ -27,6 +27,8 @@ type InboxEntry struct {
 	Room string
 	// Muted reports whether the room is muted: see [Client.Mute].
 	Muted bool
+	// MarkedUnread does not change Unread: see [Client.MarkUnread].
+	MarkedUnread bool
 	// Mentions is the number of unread mentions, up to 100, also in threads. It requires
 	// [FeatureMentions].
 	Mentions int
@@ -52,14 +54,15 @@ func (e InboxEntry) compare(other InboxEntry) int {
 
 // An inboxEntry is an [InboxEntry] in a frame.
 type inboxEntry struct {
-	Channel string          `json:"channel"`
-	Unread  int             `json:"unread"`
-	Read    string          `json:"read"`
-	Last    *frame          `json:"last"`
-	TS      int64           `json:"ts"`
-	Data    json.RawMessage `json:"data"`
-	Room    json.RawMessage `json:"room"`
-	Muted   bool            `json:"muted"`
+	Channel      string          `json:"channel"`
+	Unread       int             `json:"unread"`
+	Read         string          `json:"read"`
+	Last         *frame          `json:"last"`
+	TS           int64           `json:"ts"`
+	Data         json.RawMessage `json:"data"`
+	Room         json.RawMessage `json:"room"`
+	Muted        bool            `json:"muted"`
+	MarkedUnread bool            `json:"markedUnread"`
 	// Mentions is nil in a room without them.
 	Mentions *int     `json:"mentions"`
 	Threads  []string `json:"threads"`
@@ -68,7 +71,8 @@ type inboxEntry struct {
 func (e *inboxEntry) parsed() InboxEntry {
 	entry := InboxEntry{
 		Channel: e.Channel, Unread: Unread{e.Unread, e.Read}, Time: time.UnixMilli(e.TS),
-		Data: string(e.Data), Room: string(e.Room), Muted: e.Muted, threads: strings.Join(e.Threads, threadSeparator),
+		Data: string(e.Data), Room: string(e.Room), Muted: e.Muted, MarkedUnread: e.MarkedUnread,
+		threads: strings.Join(e.Threads, threadSeparator),
 	}
 	if e.Mentions != nil {
 		entry.Mentions = *e.Mentions

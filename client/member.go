@@ -4,13 +4,12 @@ import (
 	"errors"
 	"hash/maphash"
 	"slices"
-	"strings"
 )
 
 // isOtherMember reports whether a gateway has refused a new token because it names another member.
 func isOtherMember(err error) bool {
 	refused, ok := errors.AsType[*Error](err)
-	return ok && refused.Code == CodeForbidden && strings.Contains(refused.Message, "another member")
+	return ok && refused.Reason == "other_member"
 }
 
 // reconnectWith ends a connection, so that the next one has another member's token.

@@ -12,7 +12,7 @@ import (
 	"github.com/starling-realtime/starling/client"
 )
 
-const otherMember = `{"type":"error","id":%s,"payload":{"code":"forbidden",` +
+const otherMember = `{"type":"error","id":%s,"payload":{"code":"forbidden","reason":"other_member",` +
 	`"message":"the token belongs to another member: open a new connection for it"},"ts":1}`
 
 // welcomeAs is like welcome, for another member than ann.

@@ -65,7 +65,6 @@ func TestMentionsAreCountedListedAndCleared(t *testing.T) {
 	becomes(120)
 }
 
-// An older gateway would take the position in a thread for that of the room.
 func TestAGatewayWithoutMentionsGetsNoRequestsForThem(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c := s.client(client.Options{})

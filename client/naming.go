@@ -20,7 +20,7 @@ const (
 // maxNames is how many members a message can name.
 const maxNames = 50
 
-// namingOf reads a payload by the same rules as gateways: see gateway/base/message/hints.go.
+// namingOf reads a payload by the same rules as gateways: see gateway/message/hints.go.
 func namingOf(member, from string, payload json.RawMessage) naming {
 	has := func(text string) bool { return bytes.Contains(payload, []byte(text)) }
 	if member == from || !has(`"mentions"`) && !has(`"notify"`) && !has(`\u00`) {

@@ -17,7 +17,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // appended returns the items that a program has got for a message, with their indexes.

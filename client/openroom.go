@@ -72,6 +72,9 @@ func (r *openRoom) isKnown() bool {
 	if !r.isTail {
 		return true
 	}
+	if e.MarkedUnread { // the answer may have crossed a read
+		return false
+	}
 	// A read of an unknown message can be that of a reply in the midst of the tail.
 	isRead := !r.lacksCount || r.find(r.read) != nil
 	isCounted := isRead || r.read == "" && e.Unread.Count == maxUnread
@@ -83,7 +86,9 @@ func (r *openRoom) isKnown() bool {
 // event has brought one.
 func (r *openRoom) learn(answer InboxEntry, mentions mentionCount) {
 	r.isAnswered, r.lacksMentions = true, mentions.hasOutside()
-	r.base.Data, r.base.Room, r.base.Muted, r.base.threads = answer.Data, answer.Room, answer.Muted, answer.threads
+	known := r.base // events decide the counts and the last message, and the rest passes through
+	r.base = answer
+	r.base.Unread, r.base.Last, r.base.Time = known.Unread, known.Last, known.Time
 	mentions.outside = r.mentions.outside // the answer may include some of the tail
 	r.mentions = mentions
 	if r.read == "" {
@@ -226,6 +231,8 @@ func (r *openRoom) remember(mid string) {
 
 func (r *openRoom) markRead(mid string) bool {
 	switch {
+	case r.base.MarkedUnread: // the read may be older than the mark
+		return false
 	case !r.isTail && !r.mentions.isSplit: // it is unknown how many mentions remain
 		return false
 	case r.isLast(mid):

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 )
 
@@ -39,28 +38,46 @@ type Item struct {
 	// up to 1,000 of each. Both require [PageOptions.Related].
 	Related []Message
 	Counts  map[string]int
+	// Quoted is the message whose id is in the payload's "quote". It requires [FeatureQuotes], and is
+	// also nil if the gateway has left it out: then load it with [PageOptions.Around].
+	Quoted *Quoted
+}
+
+// Quoted is the original of a quote.
+type Quoted struct {
+	Message
+	// Gone reports whether it is deleted, expired, hidden from the member, or not in the channel.
+	// Then it only has Channel and MID.
+	Gone bool
+}
+
+func (f *frame) quoted() *Quoted {
+	switch {
+	case f.Quoted == nil:
+		return nil
+	case f.Quoted.Gone:
+		return &Quoted{Channel: f.Channel, MID: f.Quoted.MID, Gone: true}
+	}
+	f.Quoted.Channel = f.Channel
+	return &Quoted{Message: f.Quoted.message()}
 }
 
 // Page returns stored messages, with the errors of [Channel.History]. The error also wraps an
-// [*Error] with [CodeNotFound] if the message After or Around is not stored, and
-// [errors.ErrUnsupported] if the gateway's release does not know the options.
+// [*Error] with [CodeNotFound] if the message After or Around is not stored.
 func (ch *Channel) Page(ctx context.Context, opts PageOptions) (Page, error) {
 	payload, _ := json.Marshal(struct { //nolint:errchkjson // strings and numbers always encode
 		Channel string `json:"channel"`
 		PageOptions
 	}{ch.name, opts})
 	b, err := ch.c.query(ctx, "history", payload)
-	if err == nil && b.Newer == nil && opts != (PageOptions{Before: opts.Before, Limit: opts.Limit}) {
-		err = fmt.Errorf("the gateway runs an earlier release: %w", errors.ErrUnsupported)
-	}
 	if err != nil {
 		return Page{}, fmt.Errorf("getting the history of %q: %w", ch.name, err)
 	}
-	page := Page{More: b.More, Newer: b.Newer != nil && *b.Newer}
+	page := Page{More: b.More, Newer: b.Newer}
 	ch.c.mu.Lock()
 	defer ch.c.mu.Unlock()
 	for _, f := range b.Messages {
-		item := Item{Message: f.message(), Counts: f.Counts}
+		item := Item{Message: f.message(), Counts: f.Counts, Quoted: f.quoted()}
 		ch.noteOpen(&item.Message, true)
 		for i, related := range f.Related {
 			item.Related = append(item.Related, related.message())

@@ -33,10 +33,6 @@ type PublishOptions struct {
 	// NoKey omits the default key. If the answer is lost, the publish fails with
 	// [ErrUnknownOutcome].
 	NoKey bool
-	// Once is the same as NoKey.
-	//
-	// Deprecated: Use NoKey.
-	Once bool
 	// NotStored makes the publish a signal, such as a cursor position: it is not in the channel's
 	// history, and fails with [ErrDropped] if it cannot be sent at once.
 	NotStored bool
@@ -44,8 +40,7 @@ type PublishOptions struct {
 	// that is possible, and slow receivers get only that. It requires NotStored.
 	Latest string
 	// About is the id of the message that this reaction or reply belongs to. It is never unread, and
-	// [Channel.Page] attaches it to that message. The channel needs history. Gateways of the first
-	// release ignore it.
+	// [Channel.Page] attaches it to that message. The channel needs history.
 	About string
 }
 
@@ -56,6 +51,7 @@ type Receipt struct {
 	ch      *Channel
 	typ     string        // of the request
 	payload []byte        // of the request
+	key     string        // of a publish that is stored; may be empty
 	slot    string        // a later request of the same type and slot replaces this one; may be empty
 	once    bool          // send it now or never
 	done    chan struct{} // closed when the fields mid, rev and err are set
@@ -128,13 +124,16 @@ func (ch *Channel) PublishAsync(typ string, payload any, opts PublishOptions) (*
 		return nil, fmt.Errorf("publishing to %q: %w", ch.name, err)
 	}
 	r := &Receipt{ch: ch, typ: "publish", slot: opts.Latest, once: opts.NotStored && opts.Latest == ""}
-	r.retryable = !r.once && (opts.Key != "" || opts.NotStored || !opts.NoKey && !opts.Once)
+	r.retryable = !r.once && (opts.Key != "" || opts.NotStored || !opts.NoKey)
 	ch.c.mu.Lock()
 	defer ch.c.mu.Unlock()
 	ch.c.lastSeq++
 	r.seq = ch.c.lastSeq
 	if r.retryable && opts.Key == "" && !opts.NotStored {
 		opts.Key = ch.c.keyPrefix + strconv.FormatUint(r.seq, 36)
+	}
+	if !opts.NotStored {
+		r.key = opts.Key
 	}
 	r.payload = ch.publishPayload(typ, data, opts)
 	if err := ch.enqueue(r); err != nil {

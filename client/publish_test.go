@@ -37,7 +37,7 @@ func TestRateLimitedPublishesAreRetried(t *testing.T) {
 		receipts := make([]*client.Receipt, 0, 7)
 		for i := range 5 {
 			key := []string{"", "", "", "", "own"}[i]
-			receipts = append(receipts, publishAsync(t, ch, i, client.PublishOptions{Once: i == 2, Key: key}))
+			receipts = append(receipts, publishAsync(t, ch, i, client.PublishOptions{NoKey: i == 2, Key: key}))
 		}
 		sent := make([]request, 0, 5)
 		for range 5 {
@@ -61,6 +61,7 @@ func TestRateLimitedPublishesAreRetried(t *testing.T) {
 		for _, i := range []int{0, 2, 3} {
 			again := p.expect("publish")
 			require.Equal(t, 3*time.Second, time.Since(begin))
+			sent[i].Payload.Follows = ""
 			require.Equal(t, sent[i].Payload, again.Payload)
 			p.quiet()
 			p.reply(again, `{"mid":"m`+string(again.Payload.Payload)+`"}`)
@@ -73,7 +74,7 @@ func TestRateLimitedPublishesAreRetried(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, "m"+string(rune('0'+i)), mid)
 		}
-		require.Equal(t, client.Stats{Connects: 1, Delayed: 3, PutOff: 3}, c.Stats())
+		require.Equal(t, client.Stats{Connects: 1, Delayed: 3}, c.Stats())
 	})
 }
 
@@ -353,10 +354,7 @@ func TestPauseIsLimited(t *testing.T) {
 }
 
 func TestWaitingChannelHoldsUpNoOther(t *testing.T) {
-	for code, message := range map[client.Code]string{
-		client.CodeUnavailable: "the request cannot be checked right now",
-		client.CodeRateLimited: "more often than spec.rateLimits.perChannel.messagesPerSecond allows",
-	} {
+	for _, code := range []client.Code{client.CodeUnavailable, client.CodeRateLimited} {
 		t.Run(string(code), func(t *testing.T) {
 			play(t, func(t *testing.T, s *script) {
 				c := s.client(client.Options{PublishQueueBytes: 800})
@@ -369,8 +367,8 @@ func TestWaitingChannelHoldsUpNoOther(t *testing.T) {
 
 				begin := time.Now()
 				publishAsync(t, r, 1, client.PublishOptions{})
-				const refusal = `{"type":"error","id":%s,"payload":{"code":%q,"message":%q,"channel":"r"},"ts":1}`
-				p.say(refusal, p.expect("publish").ID, code, message)
+				const refusal = `{"type":"error","id":%s,"payload":{"code":%q,"scope":"channel","channel":"r"},"ts":1}`
+				p.say(refusal, p.expect("publish").ID, code)
 				synctest.Wait()
 				publishAsync(t, r, 2, client.PublishOptions{})
 				_, err = r.PublishAsync("m", 3, client.PublishOptions{})

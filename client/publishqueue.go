@@ -17,6 +17,8 @@ const (
 	retryWindow = 100 * time.Second
 	// receiptBytes is the approximate size of a publish without its payload.
 	receiptBytes = 256
+	// envelopeBytes is enough for a frame's type and id, and the age of a late retry.
+	envelopeBytes = 64
 )
 
 // A publishQueue has a channel's publishes, edits and deletions without an answer, in order. All
@@ -143,9 +145,33 @@ func (ch *Channel) next() int {
 	if ch.window > 0 && (ch.isPaused() || float64(len(ch.inFlight)+1) > ch.window) {
 		return -1
 	}
-	return slices.IndexFunc(ch.queued, func(r *Receipt) bool {
+	i := slices.IndexFunc(ch.queued, func(r *Receipt) bool {
 		return r.notBefore.IsZero() || !time.Now().Before(r.notBefore)
 	})
+	if last := ch.lastKeyed(); i >= 0 && last != nil && ch.queued[i].key != "" {
+		// One that was refused waits until those that follow it are refused, too.
+		if r := ch.queued[i]; r.seq < last.seq || !last.hasRoomInFrameOf(r) {
+			return -1
+		}
+	}
+	return i
+}
+
+// lastKeyed returns the latest publish in flight that later ones can follow, or nil.
+func (q *publishQueue) lastKeyed() *Receipt {
+	for _, r := range slices.Backward(q.inFlight) {
+		if r.key != "" {
+			return r
+		}
+	}
+	return nil
+}
+
+// hasRoomInFrameOf reports whether a later publish can name this one, which is in flight.
+func (r *Receipt) hasRoomInFrameOf(later *Receipt) bool {
+	const escaped = len(`\u0000`)
+	limit := r.ch.inFlightOn.maxBytes
+	return limit <= 0 || len(later.payload)+envelopeBytes+len(`,"follows":""`)+escaped*len(r.key) <= limit
 }
 
 // target returns the connection to publish on, or nil if publishes must wait. It is the newest that
@@ -170,8 +196,7 @@ func (ch *Channel) send(i int, cn *conn) {
 		r.resolve("", fmt.Errorf("%w: sent %s ago, too late for a retry", ErrUnknownOutcome, ago))
 		return
 	}
-	const envelope = 64 // type and id
-	if size := len(r.payload) + envelope; cn.maxBytes > 0 && size > cn.maxBytes {
+	if size := len(r.payload) + envelopeBytes; cn.maxBytes > 0 && size > cn.maxBytes {
 		r.resolve("", fmt.Errorf("%w: about %d bytes, over the gateway's limit of %d", ErrTooLarge, size, cn.maxBytes))
 		return
 	}
@@ -184,10 +209,14 @@ func (ch *Channel) send(i int, cn *conn) {
 	default:
 		r.firstSent = time.Now()
 	}
+	payload := r.payload
+	if last := ch.lastKeyed(); last != nil && r.key != "" {
+		payload = withField(payload, "follows", string(quote(last.key)))
+	}
 	ch.inFlightOn = cn
 	ch.inFlight = append(ch.inFlight, r)
 	ch.c.throttle.inFlight++
-	cn.request(r.typ, r.payload, func(a answer) { ch.publishAnswered(r, a) })
+	cn.request(r.typ, payload, func(a answer) { ch.publishAnswered(r, a) })
 }
 
 func (ch *Channel) publishAnswered(r *Receipt, a answer) {
@@ -214,6 +243,9 @@ func (ch *Channel) publishAnswered(r *Receipt, a answer) {
 		}
 		r.rev = a.body.Rev
 		r.resolve(a.body.MID, a.err)
+		if a.body.Partial {
+			ch.keepUnstored(r)
+		}
 	}
 	switch {
 	case wasLimiting, ch.c.throttle.engaged:
@@ -247,7 +279,7 @@ func (ch *Channel) retryRefused(r *Receipt, refused *Error) {
 	r.delayed = refused
 	r.unconfirmed = r.unconfirmed || refused.Code == CodeUnavailable
 	switch {
-	case ch.endErr != nil:
+	case ch.endErr != nil, refused.Reason == "order":
 	case r.typ != "publish" && refused.Code == CodeUnavailable: // publishes don't wait for the database
 		pause := cmp.Or(refused.RetryAfter, defaultPause)
 		r.notBefore = time.Now().Add(pause)

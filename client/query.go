@@ -59,8 +59,7 @@ func (c *Client) query(ctx context.Context, typ string, payload []byte) (body, e
 	return c.queryFeature(ctx, "", typ, payload)
 }
 
-// queryFeature is like query, but never sends the request to a gateway that lacks a feature. An
-// older one would ignore the new fields, and do something else.
+// queryFeature is like query, but never sends the request to a gateway that lacks a feature.
 func (c *Client) queryFeature(ctx context.Context, needs Feature, typ string, payload []byte) (body, error) {
 	q := &query{needs: needs, typ: typ, payload: payload, done: make(chan answer, 1)}
 	c.mu.Lock()

@@ -148,6 +148,12 @@ func (c *Client) handleChannelFrame(cn *conn, f *frame) {
 		if !c.isDuplicate(cn, ch.changeSeed, fmt.Sprintf("%s %s %d %s", f.Type, b.MID, b.Rev, b.Payload)) {
 			ch.setOffset(s, b.Offset)
 			ch.emit(f.change())
+			switch f.Type {
+			case "starling:edited":
+				ch.changeUnstored(b.MID, b.Payload)
+			case "starling:deleted":
+				ch.changeUnstored(b.MID, nil)
+			}
 		}
 		if f.Type != "starling:read" {
 			ch.endOpen(b.MID)

@@ -266,11 +266,14 @@ func (r *retrier) expectRestart() {
 }
 
 // limit returns the longest random wait for the next attempt.
-func (r *retrier) limit() time.Duration {
-	d := r.backoff.First
-	for range r.failures {
-		if d >= r.backoff.Max/2 {
-			return r.backoff.Max
+func (r *retrier) limit() time.Duration { return r.backoff.after(r.failures) }
+
+// after returns First, doubled for each failure, and at most Max.
+func (b Backoff) after(failures int) time.Duration {
+	d := b.First
+	for range failures {
+		if d >= b.Max/2 {
+			return b.Max
 		}
 		d *= 2
 	}

@@ -152,7 +152,7 @@ func TestLostPublishesAreRetriedInOrder(t *testing.T) {
 	})
 }
 
-// Only the first publish without an answer can have been too large.
+// The largest publish without an answer was too large.
 func TestTooLargeFrames(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c := s.client(client.Options{MaxFrameBytes: 1000})
@@ -160,7 +160,7 @@ func TestTooLargeFrames(t *testing.T) {
 		ch, _ := s.room(c, p, "ann")
 		var all []*client.Receipt
 		for i := range 10 {
-			r := publishAsync(t, ch, i, client.PublishOptions{})
+			r := publishAsync(t, ch, strings.Repeat("x", 500/(i+1)), client.PublishOptions{})
 			all = append(all, r)
 			p.expect("publish")
 		}
@@ -532,6 +532,14 @@ func (s *script) watched(opts client.Options) (*client.Client, <-chan client.Sta
 		}
 	}
 	return s.client(opts), waits
+}
+
+func TestAnOversizedTokenFailsWithItsCause(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{Token: strings.Repeat("x", 20_000)})
+		<-c.Done()
+		require.ErrorContains(t, c.Err(), "token of 20000 bytes is over the limit of 8192")
+	})
 }
 
 func TestTemporaryRefusals(t *testing.T) {

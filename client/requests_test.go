@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,7 +61,7 @@ func TestRefusedRequests(t *testing.T) {
 		"delete": func(ctx context.Context, _ *client.Client, ch *client.Channel) error { return ch.Delete(ctx, "m") },
 		"read":   func(ctx context.Context, _ *client.Client, ch *client.Channel) error { return ch.MarkRead(ctx, "m") },
 		"unread": func(ctx context.Context, c *client.Client, _ *client.Channel) error {
-			_, err := c.Unread(ctx, nil)
+			_, err := c.Unread(ctx, []string{"r"})
 			return err
 		},
 		"presence": func(ctx context.Context, c *client.Client, _ *client.Channel) error {
@@ -145,5 +146,38 @@ func TestPartialJoin(t *testing.T) {
 		require.Equal(t, client.JoinInfo{Partial: true}, ch.JoinInfo())
 		synctest.Wait()
 		require.Equal(t, []client.Event{client.Gap{Channel: "r", Cause: client.GapPartial}}, r.all())
+	})
+}
+
+// The script validates every frame against the schema. These are the requests and options that
+// other tests only send to real gateways.
+func TestRemainingRequestsMatchTheSchema(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, ctx := s.client(client.Options{}), t.Context()
+		p := s.accept()
+		p.say(`{"type":"welcome","payload":{"connId":"a-1","memberId":"ann","gateway":"a","heartbeatMs":15000,` +
+			`"maxMessageBytes":65536,"features":["about","mentions","search"]},"ts":1}`)
+		ch, _ := s.room(c, p)
+		for _, request := range []struct {
+			typ  string
+			send func()
+		}{
+			{"publish", func() { _, _ = ch.Publish(ctx, "like", nil, client.PublishOptions{About: "m"}) }},
+			{"stop", func() { _, _ = ch.Stop(ctx, "m") }},
+			{"history", func() { _, _ = ch.Page(ctx, client.PageOptions{About: "m", After: "n", Related: new(0)}) }},
+			{"history", func() { _, _ = ch.Page(ctx, client.PageOptions{Around: "m", Limit: 5}) }},
+			{"read", func() { _ = ch.MarkThreadRead(ctx, "m", "n") }},
+			{"read", func() { _ = c.ClearMentions(ctx, "r") }},
+			{"mentions", func() { _, _, _ = c.Mentions(ctx, "next", 5) }},
+			{"search", func() { _, _ = c.Search(ctx, "a", client.SearchOptions{Channel: "r", Cursor: "next", Limit: 5}) }},
+			{"memberships", func() { _, _, _ = ch.Memberships(ctx, "next", 5) }},
+			{"membership", func() { _ = c.Mute(ctx, "r", true) }},
+			{"membership", func() { _ = c.Hide(ctx, "r", false) }},
+		} {
+			var sending sync.WaitGroup
+			sending.Go(request.send)
+			p.refuse(p.expect(request.typ), client.CodeForbidden, 0)
+			sending.Wait()
+		}
 	})
 }

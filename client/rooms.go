@@ -14,8 +14,7 @@ type Membership struct {
 	// are zero if the member has read nothing, or if the channel does not share read positions.
 	Read string
 	Time time.Time
-	// Role is "member", unless the backend has set another. It is empty in a [Seen], and if the
-	// gateway is too old for roles.
+	// Role is "member", unless the backend has set another. It is empty in a [Seen].
 	Role string
 }
 
@@ -101,6 +100,12 @@ func (c *Client) Mute(ctx context.Context, channel string, muted bool) error {
 // like [Client.Mute].
 func (c *Client) Hide(ctx context.Context, channel string, hidden bool) error {
 	return c.updateMembership(ctx, channel, "hidden", hidden)
+}
+
+// MarkUnread marks a room as unread, or ends that. Until the member's next read, the room counts as
+// at least one for [Client.TotalUnread]. Otherwise it is like [Client.Mute].
+func (c *Client) MarkUnread(ctx context.Context, channel string, marked bool) error {
+	return c.updateMembership(ctx, channel, "markedUnread", marked)
 }
 
 func (c *Client) updateMembership(ctx context.Context, channel, field string, value bool) error {

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/client"
+	"github.com/starling-realtime/starling/gateway/edge/httpapi/apitest"
 )
 
 // A script is a gateway whose frames the test writes. It runs with a fake clock and over in-memory
@@ -176,6 +177,8 @@ type request struct {
 		Payload  json.RawMessage `json:"payload"`
 		Except   string          `json:"except"`
 		Key      string          `json:"key"`
+		Follows  string          `json:"follows"`
+		AgeMs    *int            `json:"ageMs"`
 		Typing   *bool           `json:"typing"`
 		After    string          `json:"after"`
 		Before   string          `json:"before"`
@@ -204,6 +207,9 @@ func (p *peer) read() {
 		r := request{text: string(data)}
 		if err := json.Unmarshal(data, &r); err != nil {
 			p.t.Errorf("the client sent %s: %v", data, err)
+		}
+		if _, err := apitest.CheckFrame(apitest.Client, data); err != nil {
+			p.t.Error(err)
 		}
 		p.in <- r
 	}

@@ -42,7 +42,7 @@ func TestASearchFindsMessagesOfTheMembersRoomsInPages(t *testing.T) {
 	require.True(t, c.Offers(client.FeatureSearch))
 }
 
-func TestASearchWaitsForTheRateLimitAndReportsAPartialIndexAndAnOlderGateway(t *testing.T) {
+func TestASearchWaitsForTheRateLimitAndReportsAPartialIndexAndAGatewayWithoutSearch(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c := s.client(client.Options{})
 		p := s.accept()

@@ -139,7 +139,7 @@ func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 	ch.c.opts.Logger.Debug("channel joined", "channel", ch.name, "recovered", b.Recovered)
 	s.setAnswered()
 	if s.conn == ch.newestJoined() {
-		ch.features = b.Features
+		ch.features, ch.isKept = b.Features, b.Kept
 	}
 	ch.setAllowed(s, b.Allow)
 	first := !ch.entered
@@ -167,6 +167,7 @@ func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 	if ch.ownTyping.active {
 		ch.sendTyping(s.conn, true)
 	}
+	ch.repeat()
 	ch.sendQueued()
 	ch.sendUpdates()
 }

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 )
@@ -14,8 +13,7 @@ const maxTotal = 1000
 type total struct{ unread, mentions int }
 
 // TotalUnread yields the number of unread messages in all rooms that are neither muted nor hidden,
-// up to 1,000, and again whenever it changes. With a gateway that is too old to count them, only
-// the latest 100 rooms count. Otherwise it is like [Client.Inbox].
+// up to 1,000, and again whenever it changes. Otherwise it is like [Client.Inbox].
 func (c *Client) TotalUnread(ctx context.Context) iter.Seq2[int, error] {
 	return c.followTotal(ctx, "messages", func(t total) int { return t.unread })
 }
@@ -54,18 +52,19 @@ func (in *inbox) count(ctx context.Context) error {
 	in.isCounted = in.more
 	if in.more {
 		b, err := in.ask(ctx, listRequest{Channels: []string{}, Total: true})
-		refused, ok := errors.AsType[*Error](err)
-		if isOldGateway := ok && refused.Code == "bad_request"; !isOldGateway {
-			in.total = total{unread: b.Unread.total, mentions: b.Mentions}
-			return err
-		}
+		in.total = total{unread: b.Unread.total, mentions: b.Mentions}
+		return err
 	}
 	in.total = total{}
 	for i := range in.entries {
 		e := &in.entries[i]
 		in.total.mentions = min(in.total.mentions+e.Mentions, maxTotal)
+		count := e.Unread.Count
+		if e.MarkedUnread {
+			count = max(count, 1)
+		}
 		if !e.Muted {
-			in.total.unread = min(in.total.unread+e.Unread.Count, maxTotal)
+			in.total.unread = min(in.total.unread+count, maxTotal)
 		}
 	}
 	return nil

@@ -61,11 +61,6 @@ func TestTheTotalNeedsARequestOnlyWithFurtherRooms(t *testing.T) {
 		p.reply(r, `{"channels":[],"unread":500}`)
 		becomes(500)
 
-		p.say(changed)
-		page("more")
-		p.refuse(p.expect("inbox"), "bad_request", 0) // as old gateways do
-		becomes(180)
-
 		p.close(4001)
 		p = s.welcomeAs("ben")
 		p.expect("inbox")

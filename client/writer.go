@@ -277,7 +277,7 @@ func isRetryable(err error) bool {
 
 // post sends a request, and retries it for one lease. header is optional.
 func (w *Writer) post(ctx context.Context, path string, header http.Header, request any) (written, error) {
-	const longestPause = 500 * time.Millisecond
+	backoff := Backoff{First: writeInterval, Max: 500 * time.Millisecond}
 	body, err := toJSON(request)
 	if err != nil {
 		return written{}, err
@@ -289,7 +289,8 @@ func (w *Writer) post(ctx context.Context, path string, header http.Header, requ
 	r.Header = http.Header{"Authorization": {"Bearer " + w.opts.Key}, "Content-Type": {"application/json"}}
 	maps.Copy(r.Header, header)
 	until := time.Now().Add(w.opts.Lease)
-	for pause := writeInterval; ; pause = min(2*pause, longestPause) {
+	for failures := 0; ; failures++ {
+		pause := backoff.after(failures)
 		got, err := w.attempt(r, body)
 		if err == nil || !isRetryable(err) || time.Until(until) < pause {
 			return got, err

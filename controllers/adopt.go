@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -43,16 +42,4 @@ func (r *Reconciler) takeFields(ctx context.Context, object *metav1.PartialObjec
 	})
 	err := r.Client.Patch(ctx, object.DeepCopy(), patch, client.FieldOwner(FieldOwner))
 	return wrap(err, "adopting "+object.Kind+" "+object.Name)
-}
-
-// joinsAnotherNamespace reports whether a cluster is a copy whose gateways are part of the
-// original. All of them must stop before new ones start, which would find the original's mesh
-// through them.
-func joinsAnotherNamespace(o *observation) bool {
-	isForeign := func(pod *corev1.PodSpec) bool {
-		namespace := resources.JoinedNamespace(pod)
-		return namespace != "" && namespace != o.cluster.Namespace
-	}
-	return o.deployment != nil && (isForeign(&o.deployment.Spec.Template.Spec) ||
-		slices.ContainsFunc(o.pods, func(pod corev1.Pod) bool { return isForeign(&pod.Spec) }))
 }

@@ -118,6 +118,9 @@ func secretsOf(spec *v1alpha1.RealtimeClusterSpec) []reference {
 	if ref := spec.Mesh.KeySecretRef; ref != nil {
 		refs = append(refs, reference{"spec.mesh.keySecretRef", ref.Name})
 	}
+	if spec.GenerateSecret != "" {
+		refs = append(refs, reference{"spec.generateSecret", spec.GenerateSecret})
+	}
 	if spec.Ingress != nil && spec.Ingress.TLS != nil {
 		refs = append(refs, reference{"spec.ingress.tls.secretName", spec.Ingress.TLS.SecretName})
 	}

@@ -74,7 +74,7 @@ func (a Allowed) checkPodSecurity(in resources.Input) error {
 		return fmt.Errorf("loading the Pod Security Standards: %w", err)
 	}
 	level, pod := a.level(), resources.Pod(in)
-	// Clusters could always set this annotation, and an upgrade must not refuse them.
+	// The manual exempts this annotation: see "What a cluster may use" in docs/kubernetes.md.
 	delete(pod.Annotations, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+pod.Spec.Containers[0].Name)
 	result := policy.AggregateCheckResults(evaluator.EvaluatePod(
 		podsecurity.LevelVersion{Level: level, Version: podsecurity.LatestVersion()}, &pod.ObjectMeta, &pod.Spec))

@@ -62,7 +62,6 @@ func TestAPodGetsNoRightsThatWereNotGranted(t *testing.T) {
 		{baseline, sidecar(`securityContext: {runAsUser: 0, runAsNonRoot: false}`), ""},
 		{baseline, sidecar(`securityContext: {privileged: true}`), "--pod-security=baseline: privileged"},
 		{Allowed{}, sidecar("") + `, annotations: {container.apparmor.security.beta.kubernetes.io/a: unconfined}`, "AppArmor"},
-		// Earlier releases accepted this.
 		{Allowed{}, `annotations: {container.apparmor.security.beta.kubernetes.io/gateway: unconfined}`, ""},
 	} {
 		var spec v1alpha1.RealtimeClusterSpec

@@ -49,7 +49,7 @@ func balanced(all []gateways.Observation) metav1.Condition {
 			"rebalancing stopped because it had no effect: %s", list(rebalanceStopped))
 	case len(reports[rebalanceShedding]) > 0:
 		return condition(kind, metav1.ConditionFalse, ReasonRebalancing,
-			"moving clients to gateways with fewer connections, from %s", list(rebalanceShedding))
+			"moving clients that have been connected for ten minutes to gateways with fewer, from %s", list(rebalanceShedding))
 	case len(reports[""]) > 0:
 		return condition(kind, metav1.ConditionUnknown, ReasonRebalanceResting, "rebalancing rests: %s", list(""))
 	case len(reports) == 0:

@@ -16,7 +16,7 @@ import (
 
 // reports returns a gateway that reports this state of its rebalancing.
 func reports(pod, state, reason string, excess int) gateways.Observation {
-	return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: &gateways.Reading{
+	return gateways.Observation{Pod: pod, Reading: &gateways.Reading{
 		Rebalance: &gateways.Rebalance{Policy: "Even", State: state, Reason: reason, Excess: excess},
 	}}
 }
@@ -31,7 +31,7 @@ func TestBalanced(t *testing.T) {
 		want metav1.Condition
 	}{
 		"no reports": {
-			[]gateways.Observation{{Target: gateways.Target{Pod: "a"}}},
+			[]gateways.Observation{{Pod: "a"}},
 			condition("Balanced", metav1.ConditionUnknown, ReasonNotObserved, "no gateway has reported yet"),
 		},
 		"even, and one is terminating": {
@@ -43,7 +43,7 @@ func TestBalanced(t *testing.T) {
 				reports("b", "shedding", "text", 40), reports("a", "shedding", "text", 50), reports("c", "resting", "", 0),
 			},
 			condition("Balanced", metav1.ConditionFalse, ReasonRebalancing,
-				"moving clients to gateways with fewer connections, from a (50 above the mean); b (40 above the mean)"),
+				"moving clients that have been connected for ten minutes to gateways with fewer, from a (50 above the mean); b (40 above the mean)"),
 		},
 		"stopped": {
 			[]gateways.Observation{reports("a", "shedding", "", 40), reports("b", "stopped", "clients come back", 50)},
@@ -52,7 +52,7 @@ func TestBalanced(t *testing.T) {
 		},
 		"not updated yet": {
 			[]gateways.Observation{
-				reports("a", "even", "", 0), {Target: gateways.Target{Pod: "b"}, Reading: &gateways.Reading{}}, off,
+				reports("a", "even", "", 0), {Pod: "b", Reading: &gateways.Reading{}}, off,
 			},
 			condition("Balanced", metav1.ConditionUnknown, ReasonRebalanceResting,
 				"rebalancing rests: b does not have this setting yet; c does not have this setting yet"),

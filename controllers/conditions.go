@@ -65,7 +65,11 @@ func progressing(o *observation) metav1.Condition {
 	}
 	// The Deployment may stop counting a terminating pod before the cache shows that it is
 	// terminating.
-	if n := max(terminating(o.pods), len(o.pods)-int(d.Status.Replicas)); n > 0 {
+	n := max(terminating(o.pods), len(o.pods)-int(d.Status.Replicas))
+	if o.replicas == 0 {
+		n += len(o.stranded)
+	}
+	if n > 0 {
 		return condition(kind, metav1.ConditionTrue, ReasonTerminating, "terminating gateways: %d", n)
 	}
 	if d.Status.ReadyReplicas < o.replicas {

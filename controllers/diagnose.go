@@ -10,7 +10,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
+	"github.com/starling-realtime/starling/controllers/resources"
 )
 
 // stuckAfter is how long a container may be in ContainerCreating before the
@@ -28,8 +30,9 @@ const startTime = 45 * time.Second
 // recoveryTime is how long a container that has crashed repeatedly must run to count as recovered.
 const recoveryTime = time.Minute
 
-// diagnosePods returns a fault for each pod that cannot run, or was recently killed.
-func diagnosePods(pods []corev1.Pod, now time.Time) []Fault {
+// diagnosePods returns a fault for each pod that cannot run, or was recently killed. forMemory is
+// the result of [memoryAdvice].
+func diagnosePods(pods []corev1.Pod, forMemory string, now time.Time) []Fault {
 	var faults []Fault
 	for i := range pods {
 		pod := &pods[i]
@@ -40,7 +43,7 @@ func diagnosePods(pods []corev1.Pod, now time.Time) []Fault {
 			faults = append(faults, fault)
 		}
 		for j := range pod.Status.ContainerStatuses {
-			if fault, ok := diagnoseContainer(pod, &pod.Status.ContainerStatuses[j], now); ok {
+			if fault, ok := diagnoseContainer(pod, &pod.Status.ContainerStatuses[j], forMemory, now); ok {
 				faults = append(faults, fault)
 			}
 		}
@@ -79,11 +82,23 @@ func unschedulable(pod *corev1.Pod) (Fault, bool) {
 	return Fault{}, false
 }
 
-func diagnoseContainer(pod *corev1.Pod, s *corev1.ContainerStatus, now time.Time) (Fault, bool) {
+// memoryAdvice says what helps gateways that run out of memory.
+func memoryAdvice(spec *v1alpha1.RealtimeClusterSpec) string {
+	advice := "raise spec.pod.resources.limits.memory"
+	if limit := resources.MemoryLimit(spec); limit > 0 {
+		advice += fmt.Sprintf(" (%dMi)", limit>>20)
+	}
+	if history := resources.HistoryBytes(spec); history > 0 {
+		return advice + fmt.Sprintf(", or lower spec.capacity.historyBytes (%d): each gateway holds the whole history, "+
+			"so more gateways only help if clients take the memory", history)
+	}
+	return advice + ", or add gateways and lower spec.capacity.connections"
+}
+
+func diagnoseContainer(pod *corev1.Pod, s *corev1.ContainerStatus, forMemory string, now time.Time) (Fault, bool) {
 	for _, t := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
 		if t != nil && t.Reason == "OOMKilled" && now.Sub(t.FinishedAt.Time) < killedFor {
-			return Fault{ReasonOOMKilled, fmt.Sprintf("pod %s ran out of memory and was killed: "+
-				"raise spec.pod.resources.limits.memory, lower spec.capacity or add gateways", pod.Name)}, true
+			return Fault{ReasonOOMKilled, fmt.Sprintf("pod %s ran out of memory and was killed: %s", pod.Name, forMemory)}, true
 		}
 	}
 	if ended, ok := crashLoop(s, now); ok {
@@ -114,10 +129,7 @@ func diagnoseInitContainer(pod *corev1.Pod, s *corev1.ContainerStatus, now time.
 	if ended := s.State.Terminated; !isSidecar && ended != nil && ended.ExitCode == 0 {
 		return Fault{}, false // its earlier failures no longer matter
 	}
-	fault, ok := diagnoseContainer(pod, s, now)
-	if fault.Reason == ReasonOOMKilled {
-		fault.Message = fmt.Sprintf("pod %s ran out of memory and was killed: raise this container's limit", pod.Name)
-	}
+	fault, ok := diagnoseContainer(pod, s, "raise this container's limit", now)
 	fault.Message = "container " + s.Name + " of " + fault.Message
 	return fault, ok
 }

@@ -9,5 +9,6 @@
 // Gateways serve without it.
 //
 // Package hold decides whether a rollout goes on, and which gateways must have no clients. The
-// operator reads no Secret but the mesh key.
+// operator only writes the Secrets that it has created. Of the others, it uses the mesh key, and
+// the names of their keys.
 package controllers

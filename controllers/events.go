@@ -141,9 +141,10 @@ func (r *Reconciler) warnOfSpec(cluster *v1alpha1.RealtimeCluster, desired int32
 		r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonShortDrain, "Reconcile", "%s", warning)
 	}
 	// The default is no reason to warn, because the field may have been omitted.
-	if n := *spec.Replicas; spec.Autoscaling != nil && n != desired && n != v1alpha1.DefaultReplicas {
+	if n := *spec.Replicas; spec.Autoscaling != nil && !spec.Stopped && n != desired && n != v1alpha1.DefaultReplicas {
 		r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonReplicasIgnored, "Reconcile",
-			"spec.replicas (%d) is ignored because spec.autoscaling wants %d gateways: remove one of the two", n, desired)
+			"spec.replicas (%d) is ignored because spec.autoscaling wants %d gateways: remove one of the two, "+
+				"or set spec.stopped to stop all gateways", n, desired)
 	}
 }
 

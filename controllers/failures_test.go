@@ -115,7 +115,8 @@ func TestPausedAndTerminatingObjectsAreNotWritten(t *testing.T) {
 	f := busy(t)
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy = v1alpha1.ReconcilePaused })
 	isRead := func(call string) bool { return strings.HasPrefix(call, "get ") }
-	require.Equal(t, []string{"status RealtimeCluster"}, slices.DeleteFunc(f.calls(), isRead))
+	require.Equal(t, []string{"patch Pod", "patch Pod", "status RealtimeCluster"}, slices.DeleteFunc(f.calls(), isRead),
+		"only the labels for the budget")
 
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy, s.Pod.Labels = "", nil })
 	f.terminate(read[corev1.Pod](f, "b"))

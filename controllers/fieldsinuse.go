@@ -11,7 +11,6 @@ import (
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -62,7 +61,7 @@ func (f *fieldRecorder) write(ctx context.Context, value string) error {
 	patch := jsonPatch(types.MergePatchType, map[string]any{
 		"metadata": map[string]any{"annotations": map[string]string{annotationFieldsInUse: value}},
 	})
-	own := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	own := &corev1.ServiceAccount{Namespace: namespace, Name: name}
 	return wrap(f.client.Patch(ctx, own, patch, client.FieldOwner(FieldOwner)), "annotating ServiceAccount "+name)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -30,7 +29,7 @@ func decideHold(o *observation) {
 		g := hold.Gateway{
 			Name: pod.Name, Revision: revisionOf(pod), HasSettings: !resources.Outdated(o.input, pod), IsNew: isNew(o, pod),
 			Created: pod.CreationTimestamp.Time, AllowedOrigins: resources.AllowedOrigins(pod),
-			Reading: gateways.ReadingOf(o.snapshot.Gateways, pod.Name),
+			Reading: gateways.ReadingOf(o.snapshot.Gateways, pod.Name), IsCounted: isCounted(pod),
 		}
 		if c := trueCondition(pod, corev1.PodReady); c != nil {
 			g.IsReady, g.ReadySince = true, c.LastTransitionTime.Time
@@ -41,6 +40,7 @@ func decideHold(o *observation) {
 	}
 	o.hold = hold.Decide(&seen)
 	o.input.HoldRollout, o.input.TryTemplate, o.input.HeldFor = o.hold.Holds, o.hold.TriesTemplate, o.hold.Causes
+	o.input.HasWorking = len(o.hold.Counted) > 0
 }
 
 // isNew reports whether a pod has the wanted template.
@@ -53,25 +53,22 @@ func revisionOf(pod *corev1.Pod) string { return pod.Labels[appsv1.DefaultDeploy
 
 // readRevision finds out which pods are new, if that matters. Their settings alone do not tell
 // after `kubectl rollout restart`, or a change of spec.pod.
-func (r *Reconciler) readRevision(ctx context.Context, o *observation) error {
+func (r *Reconciler) readRevision(ctx context.Context, s *scope) error {
 	const revision = "deployment.kubernetes.io/revision"
-	d := o.deployment
+	o, d := &s.seen, s.seen.deployment
 	if d == nil || !hold.IsHeld(d) && (!hold.IsRolling(d) || !anyFailure(o.snapshot.Gateways)) {
 		return nil
 	}
 	var list appsv1.ReplicaSetList
 	err := r.Reader.List(ctx, &list, client.InNamespace(o.cluster.Namespace),
 		client.MatchingLabels(resources.Selector(o.cluster.Name)))
-	if apierrors.IsForbidden(err) {
-		return nil // roles that users wrote for an earlier release
-	}
 	for i := range list.Items {
 		set := &list.Items[i]
 		if metav1.IsControlledBy(set, d) && set.Annotations[revision] == d.Annotations[revision] {
 			o.revision = set.Labels[appsv1.DefaultDeploymentUniqueLabelKey]
 		}
 	}
-	return wrap(err, "listing the ReplicaSets")
+	return s.noteForbidden(wrap(err, "listing the ReplicaSets"))
 }
 
 // takeOutRetry is the time until a failed request to a gateway is sent again.

@@ -1,14 +1,17 @@
 package controllers
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/hold"
@@ -59,10 +62,10 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), reports n
 		d.Status.Replicas, d.Status.ReadyReplicas = 4, 4
 	})
 	for number, hash := range map[string]string{"1": "old", "2": "new"} {
-		set := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{
+		set := &appsv1.ReplicaSet{
 			Namespace: "web", Name: hash, Labels: resources.Labels("chat"), Annotations: map[string]string{revision: number},
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(f.deployment(), resources.KindDeployment)},
-		}}
+		}
 		set.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = hash
 		require.NoError(f.t, f.Create(f.t.Context(), set))
 	}
@@ -201,17 +204,15 @@ func TestRolloutIsNotCompleteWithoutTheDatabase(t *testing.T) {
 // The whole folder is mounted, so that a renewed certificate reaches running gateways.
 func TestDatabaseCAIsMounted(t *testing.T) {
 	f := running(t, `storage: {postgres: {urlSecretRef: {name: db, key: uri}, caSecretRef: {name: db-ca, key: ca.crt}}}`)
-	volumes := f.deployment().Spec.Template.Spec.Volumes
-	ca := volumes[len(volumes)-1].Projected.Sources[1].Secret
-	require.Equal(t, "db-ca", ca.Name)
-	require.Equal(t, []corev1.KeyToPath{{Key: "ca.crt", Path: "db-ca/ca.crt"}}, ca.Items)
+	require.Contains(t, resources.SecretsOf(read[corev1.Pod](f, "a")),
+		settings.SecretKeyReference{Name: "db-ca", Key: "ca.crt"})
 }
 
 func TestEachLossOfMessagesIsOneEvent(t *testing.T) {
 	f := running(t, withStorage)
 	events := func(reason string, resets, gaps int) int {
 		r := *f.readings["a"]
-		r.Stored.Archive, f.readings["a"] = &gateways.Archive{Losses: gateways.Losses{Resets: resets, Gaps: gaps}}, &r
+		r.Stored.Archive, f.readings["a"] = &gateways.Archive{Resets: resets, Gaps: gaps}, &r
 		f.poll()
 		f.settle()
 		return f.count("Warning " + reason)
@@ -232,4 +233,15 @@ func TestEachLossOfMessagesIsOneEvent(t *testing.T) {
 	f.r.Poller.Keep(nil)
 	f.settle()
 	require.Equal(t, 1, events(ReasonArchiveReset, 1, 1), "a loss while the operator restarted")
+}
+
+func TestARoleWithoutReplicaSetsIsReported(t *testing.T) {
+	f := running(t, withStorage)
+	f.startNew(otherSecret, database("no such host", 0))
+	f.refused = map[string]error{
+		"get ReplicaSetList": apierrors.NewForbidden(appsv1.Resource("replicasets"), "", errors.New("no list")),
+	}
+	require.True(t, f.paused())
+	_, message := f.condition(v1alpha1.ConditionDegraded)
+	require.Contains(t, message, "to the operator's role: listing the ReplicaSets")
 }

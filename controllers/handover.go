@@ -17,7 +17,6 @@ import (
 
 const (
 	// handoverMessage begins that of RolledOut until a new operator has reconciled the cluster.
-	// The operator of 86969ebb recognizes a handover by it.
 	handoverMessage = "an operator with another default image is taking over; "
 	// handoverWait is how long the leader keeps that condition false.
 	handoverWait = time.Minute
@@ -60,7 +59,6 @@ func (r *Reconciler) announceImage(ctx context.Context, stored *v1alpha1.Realtim
 	patched, c := stored.DeepCopy(), duringHandover(*before)
 	patched.Status.Handover = &v1alpha1.Handover{Image: r.DefaultImage, Since: metav1.NewTime(o.now)}
 	all := &patched.Status.Conditions
-	meta.RemoveStatusCondition(all, c.Type) // for 86969ebb, the wait begins at its transition time
 	setCondition(all, c, o)
 	if before.Status == metav1.ConditionTrue {
 		setCondition(all, condition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, c.Reason, "%s", c.Message), o)

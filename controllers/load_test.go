@@ -24,10 +24,10 @@ import (
 // need not respond.
 func TestLoads(t *testing.T) {
 	reading := func(pod string, n int) gateways.Observation {
-		return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: &gateways.Reading{Connections: n}}
+		return gateways.Observation{Pod: pod, Reading: &gateways.Reading{Connections: n}}
 	}
-	silent := gateways.Observation{Target: gateways.Target{Pod: "c"}}
-	silentTerminating := gateways.Observation{Target: gateways.Target{Pod: "d", Terminating: true}}
+	silent := gateways.Observation{Pod: "c"}
+	silentTerminating := gateways.Observation{Pod: "d", Terminating: true}
 	terminating := reading("e", 150)
 	terminating.Terminating = true
 	tests := map[string]struct {

@@ -15,7 +15,7 @@ import (
 	"github.com/starling-realtime/starling/controllers/resources"
 )
 
-const meshKeyBytes = 32
+const keyBytes = 32
 
 // ensureMeshKey creates the Secret with the mesh key if it does not exist. The operator never
 // changes it; users rotate the keys. A deleted Secret is replaced by one with a new key. Gateways
@@ -55,15 +55,13 @@ func (r *Reconciler) ensureMeshKey(ctx context.Context, s *scope) error {
 }
 
 func newMeshKey(cluster *v1alpha1.RealtimeCluster) *corev1.Secret {
-	random := make([]byte, meshKeyBytes)
+	random := make([]byte, keyBytes)
 	_, _ = rand.Read(random) // never fails
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: resources.MeshKeySecretName(cluster.Name), Namespace: cluster.Namespace,
-			Labels: resources.Labels(cluster.Name),
-			OwnerReferences: []metav1.OwnerReference{
-				*metav1.NewControllerRef(cluster, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind)),
-			},
+		Name: resources.MeshKeySecretName(cluster.Name), Namespace: cluster.Namespace,
+		Labels: resources.Labels(cluster.Name),
+		OwnerReferences: []metav1.OwnerReference{
+			*metav1.NewControllerRef(cluster, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind)),
 		},
 		Data: map[string][]byte{resources.MeshKeyEntry: []byte(base64.StdEncoding.EncodeToString(random) + "\n")},
 	}

@@ -100,7 +100,7 @@ func (p *pollLoop) poll(ctx context.Context, cluster *v1alpha1.RealtimeCluster) 
 // needsScaling reports whether autoscaling wants a different number of gateways than the Deployment
 // has, or has begun to wait for a hold.
 func (r *Reconciler) needsScaling(s *scope) bool {
-	if s.cluster.Spec.Autoscaling == nil || s.paused() || s.seen.deployment == nil {
+	if s.cluster.Spec.Autoscaling == nil || s.cluster.Spec.Stopped || s.paused() || s.seen.deployment == nil {
 		return false
 	}
 	s.seen.snapshot, _ = r.Poller.Snapshot(client.ObjectKeyFromObject(s.cluster))

@@ -26,6 +26,10 @@ const (
 	ReasonRolledOut  = "RolledOut"
 	ReasonNotSettled = "NotSettled"
 
+	// Of Stopped.
+	ReasonStopped  = "Stopped"
+	ReasonStopping = "Stopping"
+
 	// Of Balanced.
 	ReasonEven             = "Even"
 	ReasonRebalancing      = "Rebalancing"
@@ -56,6 +60,7 @@ const (
 	ReasonMissingKind     = "KindMissing"
 	ReasonMeshBroken      = "MeshNotConverged"
 	ReasonKeepShortened   = "KeepShortened"
+	ReasonRightMissing    = "OperatorRightMissing"
 
 	// Of Degraded, from gateways. They can report others, which rank as DependencyFailing.
 	ReasonClientsRefused    = "ClientsRefused"
@@ -92,7 +97,7 @@ var severity = []string{
 	ReasonCrashLoop, ReasonUnschedulable, ReasonGatewayLost, ReasonFull, ReasonClientsRefused, ReasonMeshRefused,
 	ReasonChecksFailing, ReasonArchiveFailing, ReasonDependencyFailing, ReasonGatewayNotReady,
 	ReasonRolloutStuck, ReasonRolloutHeld, ReasonMissingKind, ReasonRouteNotAccepted, ReasonMeshBroken,
-	ReasonServiceConflict, ReasonKeepShortened,
+	ReasonServiceConflict, ReasonKeepShortened, ReasonRightMissing,
 }
 
 // rank returns the place of a reason in [severity].

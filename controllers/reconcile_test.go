@@ -15,6 +15,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -60,6 +61,7 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	t.Helper()
 	scheme := runtime.NewScheme() // of NewScheme's many kinds, the fake client would make a map for each call
 	for _, add := range []func(*runtime.Scheme) error{
+		discoveryv1.AddToScheme,
 		appsv1.AddToScheme, corev1.AddToScheme, networkingv1.AddToScheme, policyv1.AddToScheme, v1alpha1.AddToScheme,
 	} {
 		require.NoError(t, add(scheme))
@@ -67,7 +69,7 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	for _, kind := range resources.OptionalKinds {
 		scheme.AddKnownTypeWithName(kind, &unstructured.Unstructured{})
 	}
-	cluster := &v1alpha1.RealtimeCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat", UID: "1", Generation: 1}}
+	cluster := &v1alpha1.RealtimeCluster{Namespace: "web", Name: "chat", UID: "1", Generation: 1}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(spec), &cluster.Spec))
 	f := &fakeAPI{
 		t: t, events: events.NewFakeRecorder(100), readings: map[string]*gateways.Reading{}, now: time.Unix(1_000_000, 0),
@@ -143,7 +145,7 @@ func (f *fakeAPI) intercepted() client.Client {
 func (f *fakeAPI) reconcile() (ctrl.Result, error) {
 	logger := funcr.New(func(_, line string) { f.log = append(f.log, line) }, funcr.Options{})
 	return f.r.Reconcile(ctrl.LoggerInto(f.t.Context(), logger),
-		ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "web", Name: "chat"}})
+		ctrl.Request{Namespace: "web", Name: "chat"})
 }
 
 // settle reconciles without an error, and returns the time until the next reconcile.
@@ -239,7 +241,7 @@ func (f *fakeAPI) change(edit func(*v1alpha1.RealtimeClusterSpec)) {
 func (f *fakeAPI) provideSecrets(pod *corev1.Pod) {
 	f.t.Helper()
 	for _, ref := range resources.SecretsOf(pod) {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: ref.Name}}
+		secret := &corev1.Secret{Namespace: "web", Name: ref.Name}
 		_, err := ctrl.CreateOrUpdate(f.t.Context(), f.Client, secret, func() error {
 			data := map[string][]byte{ref.Key: []byte("secret")}
 			maps.Copy(data, secret.Data)
@@ -257,9 +259,7 @@ func (f *fakeAPI) run(connections map[string]int) {
 	require.True(f.t, f.get("chat-gateway", &d))
 	for name, n := range connections {
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "web", Name: name, UID: types.UID(name), Labels: d.Spec.Template.Labels, Annotations: d.Spec.Template.Annotations,
-			},
+			Namespace: "web", Name: name, UID: types.UID(name), Labels: d.Spec.Template.Labels, Annotations: d.Spec.Template.Annotations,
 			Spec: d.Spec.Template.Spec,
 			Status: corev1.PodStatus{
 				Phase: corev1.PodRunning, PodIP: name,
@@ -365,7 +365,7 @@ func TestReconcileReportsFaults(t *testing.T) {
 			message: "Deployment chat-gateway already exists and does not belong to this cluster",
 		},
 		"someone else's Secret": {
-			object: &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat-gateway-mesh-key"}},
+			object: &corev1.Secret{Namespace: "web", Name: "chat-gateway-mesh-key"},
 			want:   "True/NameConflict", message: "Secret chat-gateway-mesh-key already exists", exists: true,
 		},
 		"quota": {
@@ -419,11 +419,11 @@ func TestReconcileRetriesAfterErrors(t *testing.T) {
 	require.True(t, f.get("chat-gateway", &appsv1.Deployment{}), "other objects must not wait")
 	require.Nil(t, meta.FindStatusCondition(f.cluster().Status.Conditions, v1alpha1.ConditionRolledOut))
 
-	_, err = newFakeAPI(t, `{auth: {type: Anonymous}}`, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
+	_, err = newFakeAPI(t, `{auth: {type: Anonymous}}`, &appsv1.Deployment{
 		Namespace: "web", Name: "chat-gateway", OwnerReferences: []metav1.OwnerReference{
 			{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "chat", UID: "0", Controller: new(true)},
 		},
-	}}).reconcile()
+	}).reconcile()
 	require.EqualError(t, err, "Deployment chat-gateway still belongs to a deleted cluster of the same name")
 
 	for _, test := range []struct{ refused, want error }{
@@ -447,8 +447,8 @@ func TestServiceThatAppearsLaterIsReported(t *testing.T) {
 	f := newFakeAPI(t, `{auth: {type: Anonymous}, pod: {labels: {app: shop}}}`)
 	require.Equal(t, faultWait, f.settle(), "nothing else makes the operator look")
 	require.NoError(t, f.Create(t.Context(), &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "shop"},
-		Spec:       corev1.ServiceSpec{Selector: map[string]string{"app": "shop"}},
+		Namespace: "web", Name: "shop",
+		Spec: corev1.ServiceSpec{Selector: map[string]string{"app": "shop"}},
 	}))
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Replicas = new(int32(4)) })
 	f.settle()
@@ -585,7 +585,7 @@ func TestAutoscaling(t *testing.T) {
 	require.False(t, f.poll(), "paused")
 
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy = v1alpha1.ReconcileActive })
-	require.NoError(t, f.Delete(t.Context(), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat-gateway"}}))
+	require.NoError(t, f.Delete(t.Context(), &appsv1.Deployment{Namespace: "web", Name: "chat-gateway"}))
 	require.EqualValues(t, 3, replicas(), "a deleted Deployment comes back at its previous size")
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Autoscaling, s.Replicas = nil, new(int32(2)) })
 	require.EqualValues(t, 3, replicas(), "a busy cluster must not shrink")
@@ -600,13 +600,11 @@ func TestCacheOptions(t *testing.T) {
 func TestStuckPodIsExplained(t *testing.T) {
 	created := metav1.NewTime(time.Unix(1_000_000, 0).Add(-stuckAfter))
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "web", Name: "a", UID: "a", Labels: resources.Labels("chat"), CreationTimestamp: created,
-		},
+		Namespace: "web", Name: "a", UID: "a", Labels: resources.Labels("chat"), CreationTimestamp: created,
 		Spec: corev1.PodSpec{NodeName: "node"}, Status: corev1.PodStatus{Phase: corev1.PodPending},
 	}
 	f := newFakeAPI(t, `{auth: {type: Anonymous}}`, pod, &corev1.Event{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "a"}, InvolvedObject: corev1.ObjectReference{UID: "a"},
+		Namespace: "web", Name: "a", InvolvedObject: corev1.ObjectReference{UID: "a"},
 		Reason: "FailedMount", Message: `secret "keys" not found`,
 	})
 	result, err := f.reconcile()
@@ -684,17 +682,17 @@ func TestMeshKeySecret(t *testing.T) {
 }
 
 func TestUnrelatedObjectsAreLeftAlone(t *testing.T) {
-	others := []client.Object{&networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat-gateway"}}}
+	others := []client.Object{&networkingv1.Ingress{Namespace: "web", Name: "chat-gateway"}}
 	for name, selector := range map[string]map[string]string{
 		"external": nil, "other": {"app": "other"}, "intended": {"app": "shop", resources.LabelCluster: "chat"},
 	} {
 		others = append(others, &corev1.Service{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: name}, Spec: corev1.ServiceSpec{Selector: selector},
+			Namespace: "web", Name: name, Spec: corev1.ServiceSpec{Selector: selector},
 		})
 	}
 	others = append(others, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "all"},
-		Spec:       corev1.ServiceSpec{Selector: map[string]string{resources.LabelManagedBy: resources.ManagedBy}},
+		Namespace: "web", Name: "all",
+		Spec: corev1.ServiceSpec{Selector: map[string]string{resources.LabelManagedBy: resources.ManagedBy}},
 	})
 	f := newFakeAPI(t, `{auth: {type: Anonymous}, pod: {labels: {app: shop}}}`, others...)
 	f.settle()
@@ -736,19 +734,6 @@ func TestDegradedListsAllProblems(t *testing.T) {
 	f.settle()
 	_, message = f.condition(v1alpha1.ConditionDegraded)
 	require.NotContains(t, message, " c ")
-}
-
-// Gateways of ba286212 have their namespace in their flags. Changing only that is no reason to
-// restart them.
-func TestAnUpgradeOfTheOperatorKeepsTheGateways(t *testing.T) {
-	f := running(t, "")
-	join := func() string { return strings.Join(f.deployment().Spec.Template.Spec.Containers[0].Args, " ") }
-	edit(f, "a", func(p *corev1.Pod) { p.Spec.Containers[0].Args = []string{"--join=chat-gateway-mesh.web.svc:7946"} })
-	f.settle()
-	require.Contains(t, join(), "--join=chat-gateway-mesh.web.svc:7946")
-	f.r.DefaultImage = "starling:v2"
-	f.settle()
-	require.Contains(t, join(), "--join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946")
 }
 
 // Without an operator, only its age shows that a status may be wrong.

@@ -92,6 +92,18 @@ func (s *scope) note(err error) error {
 	return err
 }
 
+// noteForbidden records a fault if the operator lacks a right, and returns any other error. It is
+// for reads without which a reconcile can go on.
+func (s *scope) noteForbidden(err error) error {
+	if !apierrors.IsForbidden(err) {
+		return err
+	}
+	message := "add the rules in config/rbac/role.yaml to the operator's role: " + firstLine(err.Error())
+	s.seen.faults = append(s.seen.faults, Fault{ReasonRightMissing, message})
+	s.requeue(faultWait)
+	return nil
+}
+
 // paused reports whether objects must stay as they are.
 func (s *scope) paused() bool {
 	return s.notAllowed || s.cluster.Spec.ReconcilePolicy == v1alpha1.ReconcilePaused
@@ -128,7 +140,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (resul
 	}()
 	var errs []error
 	for _, phase := range []func(context.Context, *scope) error{
-		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.takeOut, r.diagnose, r.checkSecrets,
+		r.settleReplicas, r.markLost, r.markWorking, r.plan, r.ensureObjects, r.takeOut, r.diagnose, r.checkSecrets,
+		r.readAddress,
 	} {
 		errs = append(errs, phase(ctx, s))
 	}
@@ -169,9 +182,6 @@ func (r *Reconciler) ensureObjects(ctx context.Context, s *scope) error {
 	if d := s.seen.deployment; d != nil {
 		in.Replicas = max(in.Replicas, *d.Spec.Replicas)
 	}
-	if joinsAnotherNamespace(&s.seen) {
-		in.Replicas, in.HoldRollout = 0, false
-	}
 	desired, err := resources.Build(in)
 	if errors.Is(err, resources.ErrSpec) {
 		return s.note(faultError{Fault{ReasonInvalidSpec, err.Error()}})
@@ -179,7 +189,7 @@ func (r *Reconciler) ensureObjects(ctx context.Context, s *scope) error {
 	if err != nil {
 		return err
 	}
-	errs, before := []error{s.note(r.ensureMeshKey(ctx, s))}, s.seen.deployment
+	errs, before := []error{s.note(r.ensureMeshKey(ctx, s)), s.note(r.generateKeys(ctx, s))}, s.seen.deployment
 	for _, d := range desired {
 		err := r.reconcileObject(ctx, s, d)
 		if d.Kind == resources.KindDeployment && err == nil {
@@ -217,11 +227,10 @@ func (r *Reconciler) observe(ctx context.Context, s *scope) error {
 	if err != nil {
 		return err
 	}
-	s.seen.pods = pods
-	s.seen.input.OldMeshKeys = resources.OldMeshKeys(s.seen.input, s.seen.deployment, pods)
-	s.seen.input.Portable = resources.CanBePortable(s.seen.input, pods)
+	s.setPods(pods)
+	s.seen.input.OldMeshKeys = resources.OldMeshKeys(s.seen.input, s.seen.deployment, s.seen.pods)
 	s.seen.snapshot, s.seen.polled = r.Poller.Snapshot(client.ObjectKeyFromObject(s.cluster))
-	err = r.readRevision(ctx, &s.seen)
+	err = r.readRevision(ctx, s)
 	decideHold(&s.seen)
 	return err
 }
@@ -240,6 +249,15 @@ func (r *Reconciler) readDeployment(ctx context.Context, from client.Reader, s *
 		s.seen.deployment = deployment
 	}
 	return nil
+}
+
+// readAddress finds out where clients connect from outside.
+func (r *Reconciler) readAddress(ctx context.Context, s *scope) error {
+	var service corev1.Service
+	key := client.ObjectKey{Namespace: s.cluster.Namespace, Name: resources.GatewayName(s.cluster.Name)}
+	err := r.Client.Get(ctx, key, &service)
+	s.seen.address = resources.PublicAddress(&s.cluster.Spec, &service)
+	return wrap(client.IgnoreNotFound(err), "reading the Service")
 }
 
 // listPods lists a cluster's pods, except those that have finished.
@@ -267,7 +285,8 @@ func (r *Reconciler) diagnose(ctx context.Context, s *scope) error {
 	now := r.Now()
 	latest, _ := r.Poller.Latest(client.ObjectKeyFromObject(s.cluster))
 	latest = markTerminating(latest, s.seen.pods)
-	s.seen.faults = slices.Concat(s.seen.faults, diagnosePods(s.seen.pods, now), diagnoseEvicted(all, now),
+	s.seen.faults = slices.Concat(s.seen.faults, diagnosePods(s.seen.pods, memoryAdvice(&s.cluster.Spec), now),
+		diagnoseEvicted(all, now), strandedFaults(&s.seen),
 		diagnoseGateways(s.seen.pods, latest, now), diagnoseRefused(latest), diagnoseDependencies(latest, &s.seen.hold))
 	if s.seen.deployment != nil {
 		s.seen.faults = append(s.seen.faults, diagnoseDeployment(s.seen.deployment)...)

@@ -11,7 +11,7 @@ import (
 
 func TestDiagnoseRefused(t *testing.T) {
 	of := func(pod string, r *gateways.Reading) gateways.Observation {
-		return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: r}
+		return gateways.Observation{Pod: pod, Reading: r}
 	}
 	stopping := of("d", &gateways.Reading{Refusals: []gateways.Refusal{{Address: "x"}}})
 	stopping.Terminating = true

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -62,7 +63,9 @@ func settledReplicas(c *v1alpha1.RealtimeCluster, current *int32) int32 {
 // settleReplicas updates spec.replicas if necessary.
 func (r *Reconciler) settleReplicas(ctx context.Context, s *scope) error {
 	var current *int32
-	if s.seen.deployment != nil {
+	// The number of a stopped cluster is none to keep.
+	wasStopped := meta.FindStatusCondition(s.stored.Status.Conditions, v1alpha1.ConditionStopped) != nil
+	if s.seen.deployment != nil && !wasStopped {
 		current = s.seen.deployment.Spec.Replicas
 	}
 	n, before := settledReplicas(s.stored, current), s.stored

@@ -3,14 +3,13 @@ package controllers
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
@@ -30,18 +29,43 @@ func (r *Reconciler) plan(ctx context.Context, s *scope) error {
 		return nil
 	}
 	r.decide(s)
+	zonesErr := r.readZones(ctx, s)
 	s.step = scaling.Plan(r.scaleState(s, s.seen.pods))
 	s.seen.scaleWait = s.step.Wait
 	if s.step.Wait != "" {
 		s.requeue(scaleWait)
 	}
-	return r.markPods(ctx, s)
+	return errors.Join(zonesErr, r.markPods(ctx, s))
+}
+
+// readZones finds the pods' zones if one is to be removed. Unlike nodes, EndpointSlices can be read
+// with rights in one namespace.
+func (r *Reconciler) readZones(ctx context.Context, s *scope) error {
+	if d := s.seen.deployment; d == nil || s.seen.replicas == 0 || s.seen.replicas >= *d.Spec.Replicas {
+		return nil
+	}
+	var list discoveryv1.EndpointSliceList
+	err := r.Reader.List(ctx, &list, client.InNamespace(s.cluster.Namespace),
+		client.MatchingLabels{discoveryv1.LabelServiceName: resources.MeshServiceName(s.cluster.Name)})
+	s.seen.zones = map[string]string{}
+	for i := range list.Items {
+		for _, endpoint := range list.Items[i].Endpoints {
+			if endpoint.TargetRef != nil && endpoint.Zone != nil {
+				s.seen.zones[endpoint.TargetRef.Name] = *endpoint.Zone
+			}
+		}
+	}
+	return s.noteForbidden(wrap(err, "listing the EndpointSlices"))
 }
 
 // decide sets the desired number of gateways, from the spec or by autoscaling.
 func (r *Reconciler) decide(s *scope) {
 	s.seen.replicas = *s.cluster.Spec.Replicas
 	a := s.cluster.Spec.Autoscaling
+	if s.cluster.Spec.Stopped {
+		s.seen.replicas = 0
+		return
+	}
 	if a == nil {
 		return
 	}
@@ -93,10 +117,12 @@ func (r *Reconciler) scaleState(s *scope, pods []corev1.Pod) scaling.State {
 		latest = nil
 	}
 	for i := range pods {
-		state.Gateways = append(state.Gateways, gatewayOf(s.seen.input, &pods[i], latest))
+		g := gatewayOf(s.seen.input, &pods[i], latest)
+		g.Zone = s.seen.zones[g.Name]
+		state.Gateways = append(state.Gateways, g)
 	}
 	// The Deployment may know of a terminating gateway before the cache does.
-	if d := s.seen.deployment; d != nil && d.Status.TerminatingReplicas != nil && *d.Status.TerminatingReplicas > 0 {
+	if d := s.seen.deployment; d != nil && int(orZero(d.Status.TerminatingReplicas)) > len(s.seen.stranded) {
 		state.Gateways = append(state.Gateways, scaling.Gateway{Terminating: true})
 	}
 	return state
@@ -108,6 +134,7 @@ func gatewayOf(in resources.Input, pod *corev1.Pod, latest []gateways.Observatio
 		Name: pod.Name, Terminating: pod.DeletionTimestamp != nil, Unschedulable: unplaced, Ready: podReady(pod),
 		Outdated: resources.Outdated(in, pod), Revision: pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey],
 		Marked: pod.Annotations[resources.AnnotationDeletionCost] == resources.LowestCost, Connections: -1,
+		Node: pod.Spec.NodeName,
 	}
 	if r := gateways.ReadingOf(latest, pod.Name); r != nil {
 		g.Connections = r.Connections
@@ -126,12 +153,8 @@ func (r *Reconciler) markPods(ctx context.Context, s *scope) error {
 		case !slices.Contains(s.step.Unmark, pod.Name):
 			continue
 		}
-		patch := jsonPatch(types.MergePatchType, map[string]any{"metadata": map[string]any{
-			"uid": pod.UID, "annotations": map[string]any{resources.AnnotationDeletionCost: cost},
-		}})
-		err := r.Client.Patch(ctx, pod.DeepCopy(), patch, client.FieldOwner(FieldOwner))
-		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
-			return fmt.Errorf("marking pod %s: %w", pod.Name, err)
+		if err := r.patchPod(ctx, pod, "annotations", resources.AnnotationDeletionCost, cost); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -148,7 +171,8 @@ func (r *Reconciler) scaleDown(ctx context.Context, s *scope) error {
 	if err != nil {
 		return err
 	}
-	step := scaling.Plan(r.scaleState(s, pods))
+	s.setPods(pods)
+	step := scaling.Plan(r.scaleState(s, s.seen.pods))
 	if step.Replicas >= *s.seen.deployment.Spec.Replicas {
 		s.requeue(staleWait)
 		return nil

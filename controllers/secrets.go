@@ -11,8 +11,7 @@ import (
 )
 
 // checkSecrets reports Secrets and keys that running gateways have mounted, but that are gone.
-// Gateways cannot notice that: Kubernetes leaves their files as they are, and no longer updates any
-// file of that volume, so a leaked key would stay valid after it was replaced.
+// Gateways cannot notice a missing Secret, because Kubernetes leaves its files as they are.
 func (r *Reconciler) checkSecrets(ctx context.Context, s *scope) error {
 	keys := map[string][]string{} // by Secret
 	for i := range s.seen.pods {
@@ -22,23 +21,23 @@ func (r *Reconciler) checkSecrets(ctx context.Context, s *scope) error {
 			}
 		}
 	}
-	report := func(what string) {
-		s.seen.faults = append(s.seen.faults, Fault{ReasonMissingSecret, what +
-			" is missing: until you restore it, gateways cannot restart, and may keep secrets that you have replaced"})
+	report := func(message string) {
+		s.seen.faults = append(s.seen.faults, Fault{ReasonMissingSecret, message})
 		s.requeue(faultWait)
 	}
 	for name := range keys {
 		var secret corev1.Secret
 		switch err := r.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: name}, &secret); {
 		case apierrors.IsNotFound(err):
-			report("Secret " + name)
+			report("Secret " + name + " is missing: gateways keep its keys, but cannot start until you restore it")
 		case apierrors.IsForbidden(err): // users' own roles may only cover the mesh key
 		case err != nil:
 			return wrap(err, "reading Secret "+name)
 		default:
 			for _, key := range keys[name] {
 				if _, exists := secret.Data[key]; !exists {
-					report("the key " + key + " of Secret " + name)
+					report("the key " + key + " of Secret " + name + " is missing: " +
+						"gateways cannot start until you give it a value, or the manifest no longer names it")
 				}
 			}
 		}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
 )
@@ -26,7 +25,7 @@ func TestASecretThatRunningGatewaysLoseIsReported(t *testing.T) {
 	requireMissing("Secret db")
 
 	require.NoError(t, f.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "db"}, Data: map[string][]byte{"url": []byte("postgres://db")},
+		Namespace: "web", Name: "db", Data: map[string][]byte{"url": []byte("postgres://db")},
 	}))
 	f.settle()
 	state, _ := f.condition(v1alpha1.ConditionDegraded)

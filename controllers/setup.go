@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -180,7 +179,7 @@ func clusterOfPod(_ context.Context, pod client.Object) []ctrl.Request {
 	if name == "" {
 		return nil
 	}
-	return []ctrl.Request{{NamespacedName: types.NamespacedName{Namespace: pod.GetNamespace(), Name: name}}}
+	return []ctrl.Request{{Namespace: pod.GetNamespace(), Name: name}}
 }
 
 // watchTimeout limits how long it may take to start a watch.
@@ -236,9 +235,9 @@ func (w *optionalWatches) wakeAll(ctx context.Context) error {
 }
 
 // The operator's permissions, from which `make generate` builds config/rbac/role.yaml. Grant only
-// what the code uses: no delete for objects that are never deleted, and no list, watch or patch for
-// Secrets. Patching pods is for the deletion cost, patching their status for marking lost gateways
-// as not ready, and patching clusters for spec.replicas.
+// what the code uses: no delete for objects that are never deleted, and no list or watch for
+// Secrets. Patching Secrets is for spec.generateSecret, pods for the deletion cost and the budget's
+// label, their status for marking lost gateways as not ready, and clusters for spec.replicas.
 //
 // +kubebuilder:rbac:groups=realtime.starling.dev,resources=realtimeclusters,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=realtime.starling.dev,resources=realtimeclusters/status,verbs=patch
@@ -250,7 +249,8 @@ func (w *optionalWatches) wakeAll(ctx context.Context) error {
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies;ingresses,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=gateway.networking.k8s.io,resources=httproutes,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups="",resources=secrets,verbs=get;create
+// +kubebuilder:rbac:groups="",resources=secrets,verbs=get;create;patch
+// +kubebuilder:rbac:groups=discovery.k8s.io,resources=endpointslices,verbs=list
 // +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups="",resources=pods/status,verbs=patch
 // +kubebuilder:rbac:groups="",resources=events,verbs=list

@@ -35,7 +35,7 @@ func TestTheStatusNamesASidecarThatFails(t *testing.T) {
 		{name: "prepare", state: waiting("PodInitializing"), isStuck: true}, // a Secret may be missing
 	} {
 		pod := corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "a"},
+			Name: "a",
 			Spec: corev1.PodSpec{NodeName: "node", InitContainers: []corev1.Container{
 				{Name: "prepare"}, {Name: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)},
 			}},
@@ -48,7 +48,7 @@ func TestTheStatusNamesASidecarThatFails(t *testing.T) {
 			},
 		}
 		require.Equal(t, test.isStuck, stuck(&pod, now))
-		if faults := diagnosePods([]corev1.Pod{pod}, now); test.want == "" {
+		if faults := diagnosePods([]corev1.Pod{pod}, "", now); test.want == "" {
 			require.Empty(t, faults)
 		} else {
 			require.Len(t, faults, 1)

@@ -42,11 +42,17 @@ type observation struct {
 	hold     hold.Decision
 	now      time.Time
 	// failed is set if the spec may not have been applied. A retry follows.
-	failed   bool
-	pods     []corev1.Pod
-	snapshot gateways.Snapshot
-	polled   bool
-	faults   []Fault
+	failed bool
+	// pods leaves out the stranded ones: see [scope.setPods].
+	pods, stranded []corev1.Pod
+	// zones has the zone of each pod, while the cluster scales down.
+	zones map[string]string
+	// generated is nil unless the Secret in spec.generateSecret was just read.
+	generated *v1alpha1.GeneratedSecret
+	address   string
+	snapshot  gateways.Snapshot
+	polled    bool
+	faults    []Fault
 	// unapplied are the faults that kept a part of the spec from being applied.
 	unapplied []Fault
 }
@@ -58,6 +64,10 @@ func buildStatus(old *v1alpha1.RealtimeClusterStatus, o *observation) v1alpha1.R
 	s.Selector = labels.Set(resources.Selector(o.cluster.Name)).String()
 	if !o.failed { // scripts wait for the image, and then for RolledOut
 		s.Image = o.input.Image()
+	}
+	s.Address = o.address
+	if o.generated != nil || o.cluster.Spec.GenerateSecret == "" {
+		s.GeneratedSecret = o.generated
 	}
 	s.Replicas, s.ReadyReplicas = new(int32(0)), new(int32(0))
 	if o.deployment != nil {
@@ -86,6 +96,7 @@ func buildStatus(old *v1alpha1.RealtimeClusterStatus, o *observation) v1alpha1.R
 		setCondition(&s.Conditions, c, o)
 	}
 	setBalanced(&s.Conditions, o)
+	setStopped(&s.Conditions, o)
 	setOutcome(&s.Conditions, o)
 	return s
 }

@@ -36,7 +36,7 @@ func observed(replicas int32, status appsv1.DeploymentStatus) *observation {
 
 func ending(name string) corev1.Pod {
 	now := metav1.Now()
-	return corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, DeletionTimestamp: &now}}
+	return corev1.Pod{Name: name, DeletionTimestamp: &now}
 }
 
 func TestConditions(t *testing.T) {
@@ -111,9 +111,9 @@ func TestConditions(t *testing.T) {
 		},
 		"draining manually": {
 			observed(3, settled), func(o *observation) {
-				o.pods = []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
+				o.pods = []corev1.Pod{{Name: "a"}}
 				o.snapshot.Gateways = []gateways.Observation{
-					{Target: gateways.Target{Pod: "a"}, Reading: &gateways.Reading{Draining: true}},
+					{Pod: "a", Reading: &gateways.Reading{Draining: true}},
 				}
 			}, "True/Serving", "False/Settled", "False/AsExpected", "True/GatewaysDraining",
 		},
@@ -180,8 +180,8 @@ func TestConditionsExplainASplitMesh(t *testing.T) {
 
 func TestStatusHasOnlyKnownCounts(t *testing.T) {
 	o := observed(2, appsv1.DeploymentStatus{Replicas: 2, ReadyReplicas: 1})
-	o.pods = []corev1.Pod{ending("c"), ending("b"), {ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
-	o.snapshot.Gateways = []gateways.Observation{{Target: gateways.Target{Pod: "a"}, Reading: &gateways.Reading{
+	o.pods = []corev1.Pod{ending("c"), ending("b"), {Name: "a"}}
+	o.snapshot.Gateways = []gateways.Observation{{Pod: "a", Reading: &gateways.Reading{
 		Boot: "1", Version: "v1", Connections: 7, Members: 6, Channels: 5, Peers: make([]gateways.Peer, 4),
 		Drain: &gateways.Drain{Phase: "serving"},
 	}}}
@@ -247,7 +247,7 @@ func TestDiagnosePods(t *testing.T) {
 	waits := func(reason, message string, last *corev1.ContainerStateTerminated) corev1.Pod {
 		state := &corev1.ContainerStateWaiting{Reason: reason, Message: message}
 		return corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "chat-x"},
+			Name: "chat-x",
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 				Image: "a:b", RestartCount: 4, State: corev1.ContainerState{Waiting: state},
 				LastTerminationState: corev1.ContainerState{Terminated: last},
@@ -297,27 +297,25 @@ func TestDiagnosePods(t *testing.T) {
 		},
 		"memory": {
 			waits("CrashLoopBackOff", "", killed),
-			[]Fault{{ReasonOOMKilled, "pod chat-x ran out of memory and was killed: " +
-				"raise spec.pod.resources.limits.memory, lower spec.capacity or add gateways"}},
+			[]Fault{{ReasonOOMKilled, "pod chat-x ran out of memory and was killed: advice"}},
 		},
 		"memory, but running again": {
 			runs(killed),
-			[]Fault{{ReasonOOMKilled, "pod chat-x ran out of memory and was killed: " +
-				"raise spec.pod.resources.limits.memory, lower spec.capacity or add gateways"}},
+			[]Fault{{ReasonOOMKilled, "pod chat-x ran out of memory and was killed: advice"}},
 		},
 		"killed long ago": {
 			runs(&corev1.ContainerStateTerminated{Reason: "OOMKilled", FinishedAt: metav1.NewTime(now.Add(-killedFor))}), nil,
 		},
 		"terminating": {ending("chat-x"), nil},
 		"unschedulable": {
-			corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "chat-x"}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+			corev1.Pod{Name: "chat-x", Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
 				{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/3 nodes"},
 			}}},
 			[]Fault{{ReasonUnschedulable, "pod chat-x cannot be scheduled: 0/3 nodes"}},
 		},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, diagnosePods([]corev1.Pod{test.pod}, now)) })
+		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, diagnosePods([]corev1.Pod{test.pod}, "advice", now)) })
 	}
 }
 
@@ -346,14 +344,14 @@ func TestCrashLoopIsReportedBetweenItsPauses(t *testing.T) {
 	} {
 		fault, _ := diagnoseContainer(&corev1.Pod{}, &corev1.ContainerStatus{
 			RestartCount: test.restarts, LastTerminationState: test.last, State: test.state,
-		}, now)
+		}, "", now)
 		require.Equal(t, test.want, fault.Reason == ReasonCrashLoop, name)
 	}
 }
 
 func TestDiagnoseEvicted(t *testing.T) {
 	now := time.Now()
-	pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "chat-x"}, Status: corev1.PodStatus{
+	pod := corev1.Pod{Name: "chat-x", Status: corev1.PodStatus{
 		Phase: corev1.PodFailed, Reason: "Evicted", Message: "The node was low on resource: memory.",
 		Conditions: []corev1.PodCondition{
 			{Type: corev1.PodReady, LastTransitionTime: metav1.NewTime(now)},
@@ -370,7 +368,7 @@ func TestDiagnoseEvicted(t *testing.T) {
 func TestDiagnoseGateways(t *testing.T) {
 	now := time.Now()
 	pod := func(name string, ready corev1.ConditionStatus) corev1.Pod {
-		return corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.PodStatus{
+		return corev1.Pod{Name: name, Status: corev1.PodStatus{
 			Phase:      corev1.PodRunning,
 			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}},
 			ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{
@@ -382,9 +380,9 @@ func TestDiagnoseGateways(t *testing.T) {
 	a := &gateways.Reading{Connections: 98, MaxConnections: 100}
 	b := &gateways.Reading{Connections: 97, MaxConnections: 100}
 	all := []gateways.Observation{
-		{Target: gateways.Target{Pod: "a"}, Reading: a},
-		{Target: gateways.Target{Pod: "b"}, Reading: b},
-		{Target: gateways.Target{Pod: "c"}, Reading: &gateways.Reading{Reason: "syncing"}},
+		{Pod: "a", Reading: a},
+		{Pod: "b", Reading: b},
+		{Pod: "c", Reading: &gateways.Reading{Reason: "syncing"}},
 	}
 	require.Empty(t, diagnoseGateways(pods, all, now), "one gateway has room, and one is starting")
 	b.Connections = 100
@@ -424,7 +422,7 @@ func TestDiagnoseDeployment(t *testing.T) {
 
 func TestDiagnoseArchive(t *testing.T) {
 	of := func(pod string, list needs) gateways.Observation {
-		return gateways.Observation{Target: gateways.Target{Pod: pod}, Reading: &gateways.Reading{Dependencies: list}}
+		return gateways.Observation{Pod: pod, Reading: &gateways.Reading{Dependencies: list}}
 	}
 	require.Empty(t, diagnoseDependencies([]gateways.Observation{
 		{}, of("a", nil), of("b", database("server is restarting", 5)),
@@ -442,7 +440,7 @@ func TestDiagnoseArchive(t *testing.T) {
 }
 
 func TestDiagnoseEvents(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "chat-x", UID: "1"}}
+	pod := &corev1.Pod{Name: "chat-x", UID: "1"}
 	event := func(uid types.UID, reason, message string) corev1.Event {
 		return corev1.Event{InvolvedObject: corev1.ObjectReference{UID: uid}, Reason: reason, Message: message}
 	}
@@ -472,8 +470,8 @@ func TestDiagnoseEvents(t *testing.T) {
 func TestStuckMeansCreatingForTooLong(t *testing.T) {
 	now := time.Now()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now)},
-		Spec:       corev1.PodSpec{NodeName: "n"}, Status: corev1.PodStatus{Phase: corev1.PodPending},
+		CreationTimestamp: metav1.NewTime(now),
+		Spec:              corev1.PodSpec{NodeName: "n"}, Status: corev1.PodStatus{Phase: corev1.PodPending},
 	}
 	require.False(t, stuck(pod, now.Add(stuckAfter-time.Second)))
 	require.True(t, stuck(pod, now.Add(stuckAfter)))
@@ -524,7 +522,7 @@ func TestWarningAboutIgnoredReplicas(t *testing.T) {
 	o.cluster.Spec.Autoscaling = &v1alpha1.AutoscalingSpec{MinReplicas: new(int32(2))}
 	r.warnOfSpec(o.cluster, 3)
 	require.Equal(t, "Warning ReplicasIgnored spec.replicas (5) is ignored because spec.autoscaling wants 3 gateways: "+
-		"remove one of the two", <-recorder.Events)
+		"remove one of the two, or set spec.stopped to stop all gateways", <-recorder.Events)
 	r.warnOfSpec(o.cluster, 5)
 	*o.cluster.Spec.Replicas = v1alpha1.DefaultReplicas
 	r.warnOfSpec(o.cluster, 3)
@@ -571,7 +569,7 @@ func TestAutoscalingStatus(t *testing.T) {
 func TestDrainStatus(t *testing.T) {
 	o := observed(2, appsv1.DeploymentStatus{})
 	o.pods = []corev1.Pod{ending("a")}
-	o.snapshot.Gateways = []gateways.Observation{{Target: gateways.Target{Pod: "a"}, Reading: &gateways.Reading{
+	o.snapshot.Gateways = []gateways.Observation{{Pod: "a", Reading: &gateways.Reading{
 		Boot: "1", Draining: true, Connections: 7, Drain: &gateways.Drain{Phase: "moving", AtStart: 20, Forced: 1},
 	}}}
 	s := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o)
@@ -650,4 +648,12 @@ func TestEventsAreRecordedOnChangesOnly(t *testing.T) {
 		}
 		require.Equal(t, step.want, <-recorder.Events)
 	}
+}
+
+func TestTheAdviceOnMemoryNamesWhatTakesIt(t *testing.T) {
+	f := newFakeAPI(t, `{auth: {type: Anonymous}, pod: {resources: {limits: {memory: 64Mi}}},
+		history: {rules: [{channels: [a]}]}}`)
+	advice := memoryAdvice(&f.cluster().Spec)
+	require.Contains(t, advice, "limits.memory (64Mi), or lower spec.capacity.historyBytes (16777216)")
+	require.Contains(t, memoryAdvice(&v1alpha1.RealtimeClusterSpec{}), "(1024Mi), or add gateways")
 }

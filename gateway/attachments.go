@@ -53,10 +53,25 @@ func (b *builder) openBucket(cfg *settings.S3) error {
 	if cfg == nil {
 		return nil
 	}
+	config := bucket.Config{
+		Endpoint: cfg.Endpoint, Name: cfg.Bucket, Region: cfg.Region, Prefix: cfg.Prefix, Roots: b.access.roots,
+	}
+	var err error
+	if !cfg.PodIdentity {
+		if config.Keys, err = b.openBucketKeys(cfg); err != nil {
+			return err
+		}
+	}
+	b.bucket, err = bucket.Open(config)
+	return err
+}
+
+// openBucketKeys returns [bucket.Config.Keys].
+func (b *builder) openBucketKeys(cfg *settings.S3) (func() (id, secret string), error) {
 	idFile, idErr := b.cfg.SecretFile(cfg.AccessKeyIDSecretRef)
 	secretFile, secretErr := b.cfg.SecretFile(cfg.SecretAccessKeySecretRef)
 	if err := errors.Join(idErr, secretErr); err != nil {
-		return err
+		return nil, err
 	}
 	g := b.Gateway
 	parse := func(contents [][]byte) (pair [2]string, err error) {
@@ -70,17 +85,13 @@ func (b *builder) openBucket(cfg *settings.S3) error {
 	}
 	keys, err := reload.Open("the bucket's keys", []string{idFile, secretFile}, parse)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	b.secrets, b.access.reloads = append(b.secrets, keys.Failure), append(b.access.reloads, keys.Run)
-	b.bucket, err = bucket.Open(bucket.Config{
-		Endpoint: cfg.Endpoint, Name: cfg.Bucket, Region: cfg.Region, Prefix: cfg.Prefix, Roots: b.access.roots,
-		Keys: func() (id, secret string) {
-			pair := keys.Value()
-			return pair[0], pair[1]
-		},
-	})
-	return err
+	return func() (id, secret string) {
+		pair := keys.Value()
+		return pair[0], pair[1]
+	}, nil
 }
 
 func parseBucketKeys(contents [][]byte) (pair [2]string, _ error) {

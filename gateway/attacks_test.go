@@ -92,6 +92,7 @@ func TestAttackersCannotLockOutClients(t *testing.T) {
 	ref := settings.SecretKeyReference{Name: filepath.Base(folder), Key: "key"}
 	cfg.Auth = settings.Auth{
 		Type: settings.JWT, JWT: &settings.Tokens{Keys: []settings.TokenKey{{Name: "key", SecretRef: ref}}},
+		Rules: []settings.ChannelRule{{Channels: []string{"*"}, Allow: []string{"join", "presence"}}},
 	}
 	cfg.Capacity.AcceptPerSecond, cfg.Capacity.AcceptQueue = new(20), new(5)
 	cfg.Drain.Deregister, cfg.Drain.Window, cfg.Drain.Close = "0s", "0s", "0s"

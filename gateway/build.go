@@ -18,9 +18,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
@@ -32,10 +30,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/ops/admin"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
-	"github.com/starling-realtime/starling/gateway/store/marks"
+	"github.com/starling-realtime/starling/gateway/store/renewals"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/meter"
 )
@@ -110,12 +110,8 @@ type builder struct {
 	// before the cluster starts.
 	answers ask.Handlers
 	// renewals are from when on members' tokens must have been issued.
-	renewals *marks.Table[marks.Renewal]
+	renewals *renewals.Renewals
 }
-
-// renewalBytes limits the memory for the times from which on tokens are valid. It is enough for
-// 70,000 members.
-const renewalBytes = 16 << 20
 
 // assemble creates everything that does not depend on the cluster.
 func assemble(cfg Config, opts Options) (*builder, error) {
@@ -154,7 +150,6 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 		Gateway: g, access: access, proxies: trusted, keys: dedupe.New(),
 		answers: ask.Handlers{}, watched: new(overview.Recent),
 	}
-	b.renewals = marks.New(renewalBytes, func(m marks.Mark[marks.Renewal]) { b.sessions.Renew(m.Name, int64(m.Value)) })
 	b.ids.init(b.boot)
 	b.metrics = newMetrics(b.registry, cfg.Settings)
 	b.logSampler = telemetry.NewLogSampler(logger.Handler(), telemetry.LogSamplerOptions{
@@ -167,7 +162,7 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 	}
 	b.pending = b.clientConns(maxFiles())
 	b.rates = newRates(cfg.RateLimits, *cfg.Capacity.RateLimiters, b.metrics.hit)
-	b.registry.MustRegister(pool.Collector(), b.keys.Collector(), meter.Reader(b.rates.scrape))
+	b.registry.MustRegister(pool.Collector(), b.keys.Collector())
 	if b.access.tokenKeys != nil {
 		b.registry.MustRegister(b.access.tokenKeys.Collector())
 	}
@@ -188,6 +183,7 @@ func (b *builder) connect(opts Options) error {
 		b.secrets = append(b.secrets, b.db.URLFailure)
 	}
 	b.history = b.newHistory()
+	b.renewals = b.newRenewals()
 	if opts.NewCluster != nil {
 		cluster, err := opts.NewCluster(b.clusterHost())
 		if err != nil {
@@ -233,6 +229,7 @@ func (b *builder) connect(opts Options) error {
 	b.rooms = b.newRooms()
 	b.search = b.newSearch()
 	b.actions = b.newActions()
+	b.registry.MustRegister(meter.Reader(b.scrapeRates))
 	b.sessions = b.newSessions()
 	b.backend = b.newBackend()
 	b.api = b.newAPI()
@@ -244,6 +241,7 @@ func (b *builder) connect(opts Options) error {
 		askFind.Answer(b.answers, b.history.AnswerFind)
 	}
 	b.watchDependencies()
+	b.tasks.start(func() { b.renewals.Run(b.ctx) })
 	awaitRights := b.holdForRights()
 	if b.cluster == nil {
 		b.tasks.start(awaitRights)
@@ -294,7 +292,7 @@ func (b *builder) newHistory() *history.History {
 		rules = append(rules, history.Rule{
 			Channels: r.Channels, Messages: *r.Messages, Age: time.Duration(*r.Seconds) * time.Second, Bytes: *r.Bytes,
 			Keep: r.Keep.Duration(), ShareReads: r.ShareReads,
-			Hints: message.Hints{Mentions: r.Notify, Files: r.Files, Search: r.Search},
+			Hints: message.Hints{Mentions: r.Notify, Files: r.Files, Search: r.Search, Quotes: r.Quotes},
 		})
 	}
 	for _, app := range b.access.apps { // after the user's rules, so that these can keep more
@@ -331,21 +329,20 @@ func (b *builder) messageChanged(e *hub.Event, isOwn bool) {
 
 func (b *builder) newActions() *actions.Actions {
 	c, perConnection, watched := &b.cfg.Capacity, &b.cfg.RateLimits.PerConnection, b.watched
+	perMember := &b.cfg.RateLimits.PerMember
 	opts := actions.Options{
 		Hub: b.hub, Output: b.pool, Keys: b.keys, NextID: b.ids.next, Clock: b.clock, OnLimit: b.metrics.hit,
 		Registerer: b.registry, History: b.history, Checks: b.checks, Sources: b.grantSources(),
-		Peers: b.cluster, Members: b.rates.members, Channels: b.rates.channels,
+		Peers: b.cluster, Channels: b.rates.channels,
 		OnPublished: func(mid string, m actions.Message) {
 			watched.Add(m.Channel, mid, m.Type, m.Scope.From, m.Payload)
 		},
 		Limits: actions.Limits{
 			ChannelsPerConnection: *c.ChannelsPerConnection, MemberChannels: memberShare(*c.Channels),
 			JoinsPerSecond: *c.JoinsPerSecond, JoinsPerConnection: *perConnection.JoinsPerSecond,
-			MessagesPerConnection: actions.Rate{
-				PerSecond: orZero(perConnection.MessagesPerSecond),
-				Burst:     cmp.Or(orZero(perConnection.MessageBurst), orZero(perConnection.MessagesPerSecond)),
-			},
-			QueueBytes: *c.SendQueueBytes,
+			MessagesPerConnection: messageRate(perConnection.MessagesPerSecond, perConnection.MessageBurst),
+			MessagesPerMember:     messageRate(perMember.MessagesPerSecond, perMember.MessageBurst),
+			QueueBytes:            *c.SendQueueBytes, AcceptPerSecond: *c.AcceptPerSecond, Allowances: *c.RateLimiters,
 		},
 	}
 	if b.webhooks != nil {
@@ -362,16 +359,12 @@ func (b *builder) newSessions() *session.Server {
 		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Files: b.files, Search: b.search, Pool: b.pool, Drainer: b.drainer,
 		Proxies: b.proxies, Addresses: b.rates.addresses, Slots: b.slots, Queue: b.queue,
 		Ready: b.ready.reached.Load, Clock: b.clock, NextID: b.ids.next, Enter: b.tasks.enter, Exit: b.tasks.exit,
-		ValidFrom: func(member string) int64 {
-			from, _ := b.renewals.Get(member, "")
-			return int64(from)
-		},
-		OnLimit: b.metrics.hit, OnRefused: b.metrics.refuse, Logger: b.clientLog, Tracer: b.tracer,
-		Registerer: b.registry,
+		ValidFrom: b.renewals.ValidFrom, HasKey: b.access.tokenKeys.HasKey, OnLimit: b.metrics.hit,
+		OnRefused: b.metrics.refuse, Logger: b.clientLog, Tracer: b.tracer, Registerer: b.registry,
 		Limits: session.Limits{
 			Channels: *c.ChannelsPerConnection, MessageBytes: *c.MessageBytes, SendQueueBytes: *c.SendQueueBytes,
 			UnfinishedBytes: *c.UnfinishedBytes, BadFrames: *perConnection.BadFrames,
-			EarlyRetries: *perConnection.EarlyRetries, AcceptPerSecond: *c.AcceptPerSecond, JoinsPerSecond: *c.JoinsPerSecond,
+			EarlyRetries: *perConnection.EarlyRetries, AcceptPerSecond: *c.AcceptPerSecond,
 		},
 	})
 }
@@ -380,6 +373,7 @@ func (b *builder) newBackend() *backend.Backend {
 	return backend.New(backend.Options{
 		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
 		Cluster: b.cluster, Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
+		Rules: b.access.rules,
 		Files: b.files, Search: b.search, NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
 	})
 }
@@ -431,7 +425,7 @@ func (b *builder) clusterHost() ClusterHost {
 		AwaitRoom: func(ctx context.Context) { b.actions.AwaitOutput(ctx) }, Load: b.load,
 		Remember: b.keys.LearnNow, Lagging: b.pool.Lagging, Cork: b.pool.Cork, Uncork: b.pool.Uncork,
 		Answers: b.answers,
-		States:  append([]replica.State{b.renewals}, b.history.States()...),
+		States:  append([]replica.State{b.renewals.Marks}, b.history.States()...),
 	}
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
-	"github.com/starling-realtime/starling/gateway/mesh/messages"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -139,10 +138,8 @@ func meshConfig(host ClusterHost) (mesh.Config, error) {
 		return mesh.Config{}, fmt.Errorf("--mesh-advertise: %w", err)
 	}
 	return mesh.Config{
-		Local: messages.Local{
-			Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
-			Cork: host.Cork, Uncork: host.Uncork,
-		},
+		Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
+		Cork: host.Cork, Uncork: host.Uncork,
 		Load: host.Load, Answers: host.Answers, States: host.States,
 		Node: host.NodeName, Boot: host.Boot, Cluster: c.Cluster, Bind: bind, Advertise: advertise, Join: c.Join,
 		Keys: host.Keys, AppVersion: buildinfo.Version(),

@@ -12,10 +12,10 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/base/limits"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // Config is the configuration of a gateway: the settings that a RealtimeCluster has too, and those
@@ -30,9 +30,6 @@ type Config struct {
 	// SecretsFromEnv takes each secret from the environment variable that its key names. Secrets is
 	// then only used for variables that are not set.
 	SecretsFromEnv bool
-	// SecretFiles are files that replace those in the folder. Only keys of the HTTP API may be in
-	// several files.
-	SecretFiles map[settings.SecretKeyReference][]string
 	// Listen is the address for clients, as host:port.
 	Listen string
 	// PathPrefix is a path, such as /realtime, below which clients and backends also reach the
@@ -168,7 +165,11 @@ func ReadEnvironment(fs *pflag.FlagSet, getenv func(string) (string, bool)) erro
 		if f.Changed || value == "" {
 			return
 		}
-		if err := fs.Set(f.Name, value); err != nil {
+		err := reload.CheckText([]byte(value))
+		if err == nil {
+			err = fs.Set(f.Name, value)
+		}
+		if err != nil {
 			errs = append(errs, fmt.Errorf("environment variable %s: %w", name, err))
 		}
 	})

@@ -1,14 +1,15 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 	"github.com/starling-realtime/starling/gateway/base/trust"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
@@ -71,7 +72,7 @@ func (c Config) CheckSecretsContext(ctx context.Context) error {
 // openCredentials reads the Secrets of a complete config.
 func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 	out := credentials{clients: auth.Anonymous{}}
-	err := c.checkSecretFiles()
+	err := cmp.Or(manifest.CheckAccess(c.Settings), c.checkSecretFiles())
 	if err != nil {
 		return out, err
 	}
@@ -84,9 +85,9 @@ func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 		}
 	}
 	if ref := c.Auth.APIKeysSecretRef; ref != nil {
-		paths, err := c.secretFiles(*ref)
+		path, err := c.SecretFile(*ref)
 		if err == nil {
-			out.apiKeys, err = auth.OpenAPIKeys(paths, logger)
+			out.apiKeys, err = auth.OpenAPIKeys(path, logger)
 		}
 		if err != nil {
 			return out, fmt.Errorf("spec.auth.apiKeysSecretRef: %w", err)
@@ -94,11 +95,9 @@ func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 		out.failures = append(out.failures, out.apiKeys.FileFailure)
 	}
 	for i, app := range c.Pusher.Apps {
-		secrets, err := openSecret(&out, c, app.SecretRef, auth.ParseAppSecrets)
-		if err != nil {
+		if err := out.openApp(c, app); err != nil {
 			return out, fmt.Errorf("spec.pusher.apps[%d].secretRef: %w", i, err)
 		}
-		out.apps = append(out.apps, auth.NewApp(app, secrets))
 	}
 	out.rules = out.rules.WithApps(out.apps)
 	out.webhooks = make([]func() [][]byte, len(c.Webhooks))
@@ -128,7 +127,7 @@ func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 		tokens, err := auth.NewJWT(auth.JWTOptions{
 			Keys: out.tokenKeys, Leeway: c.Auth.JWT.Leeway.Duration(), Issuer: c.Auth.JWT.Issuer,
 			Audiences: c.Auth.JWT.Audiences, TokenInQuery: c.Auth.JWT.TokenInQuery,
-			OnMisspelledChannels: warnOfOpenTokens(c, logger),
+			RequireChannels: c.Auth.Rules == nil, Logger: logger,
 		})
 		if err != nil {
 			return out, err
@@ -139,21 +138,21 @@ func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 	return out, nil
 }
 
-// warnOfOpenTokens returns a function that logs the first misspelled claim channels. It returns nil
-// if there are rules, because such a token then only lacks permissions.
-func warnOfOpenTokens(c Config, logger *slog.Logger) func(claim string) {
-	if c.Auth.Rules != nil {
-		return nil
+func (out *credentials) openApp(c Config, app settings.PusherApp) error {
+	path, err := c.SecretFile(app.SecretRef)
+	if err != nil {
+		return err
 	}
-	var once sync.Once
-	return func(claim string) {
-		once.Do(func() {
-			logger.Warn("token allows all channels", "claim", claim, "to_fix", "name it channels, or set auth.rules")
-		})
+	opened, file, err := auth.OpenApp(app, path)
+	if err != nil {
+		return err
 	}
+	out.apps = append(out.apps, opened)
+	out.reloads, out.failures = append(out.reloads, file.Run), append(out.failures, file.Failure)
+	return nil
 }
 
-// openSecret parses a Secret and returns its current value, which out.reloads keep up to date.
+// openSecret parses a Secret and returns its last valid value, which out.reloads keep up to date.
 func openSecret[T any](
 	out *credentials, c Config, ref settings.SecretKeyReference, parse func([]byte) (T, error),
 ) (value func() T, err error) {

@@ -25,7 +25,7 @@ func (b *builder) watchDependencies() {
 	}
 	b.dependencies.Add(dependency.Dependency{
 		Name: "keyFiles", Reason: "SecretInvalid", Optional: true, Failure: b.secretFailure,
-		Problem: "a changed Secret is ignored, and new gateways would not work with it",
+		Problem: "a Secret is missing or invalid, and new gateways would not work with it",
 	})
 }
 

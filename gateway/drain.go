@@ -26,13 +26,20 @@ func (g *Gateway) CancelDrain() error { return g.drainer.Cancel() }
 func (g *Gateway) DrainStatus() DrainStatus { return g.drainer.Status() }
 
 // Drain moves all clients to other gateways for good. It waits until that is done or ctx is done.
+// Without a database, the last gateway uses the rest of the drain's time for waiting webhook
+// events.
 func (g *Gateway) Drain(ctx context.Context, reason string) error {
+	lingering, cancel := context.WithTimeout(ctx, g.cfg.Drain.Deregister.Duration()+g.cfg.Drain.Window.Duration())
+	defer cancel()
 	done := g.drainer.Finish(g.ctx, reason) //nolint:contextcheck // the drain outlives this call
 	if done == nil {
 		return nil // the gateway is closed
 	}
 	select {
 	case <-done:
+		if g.webhooks != nil {
+			g.webhooks.Linger(lingering)
+		}
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)

@@ -20,10 +20,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -137,7 +137,8 @@ func TestEachRateHasItsOwnSettings(t *testing.T) {
 		"perChannel": {"messagesPerSecond": 4, "messageBurst": 6},
 		"perAddress": {"connectionsPerSecond": 5, "connectionBurst": 7}}`), &l))
 	r := newRates(l, 100, func(string) {})
-	require.Equal(t, "3, then after 500ms", exhaust(r.members))
+	require.Equal(t, limits.Rate{PerSecond: 2, Burst: 3},
+		messageRate(l.PerMember.MessagesPerSecond, l.PerMember.MessageBurst))
 	require.Equal(t, "6, then after 250ms", exhaust(r.channels))
 	require.Equal(t, "7, then after 200ms", exhaust(r.addresses))
 }

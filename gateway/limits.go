@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/netip"
@@ -68,9 +69,8 @@ func largestFrame(c settings.Capacity) int {
 	return envelope + max(*c.MessageBytes, 2**c.SnapshotMembers*name+hub.MaxSnapshotData)
 }
 
-// rates are the rate limiters that several connections share. Those without a limit are nil.
+// rates are the rate limiters that several members share. Those without a limit are nil.
 type rates struct {
-	members   *limits.Keyed[string]
 	channels  *limits.Keyed[string]
 	addresses *limits.Keyed[netip.Addr]
 }
@@ -83,16 +83,20 @@ func newRates(l settings.RateLimits, maxKeys int, hit func(limit string)) rates 
 		}
 	}
 	return rates{
-		members:   limits.NewKeyed[string](options(l.PerMember.MessagesPerSecond, l.PerMember.MessageBurst)),
 		channels:  limits.NewKeyed[string](options(l.PerChannel.MessagesPerSecond, l.PerChannel.MessageBurst)),
 		addresses: limits.NewKeyed[netip.Addr](options(l.PerAddress.ConnectionsPerSecond, l.PerAddress.ConnectionBurst)),
 	}
 }
 
-// scrape reads how many keys the limiters track.
-func (r *rates) scrape(s meter.Scrape) {
+// messageRate converts a setting. Its burst defaults to one second's messages.
+func messageRate(perSecond, burst *int) limits.Rate {
+	return limits.Rate{PerSecond: orZero(perSecond), Burst: cmp.Or(orZero(burst), orZero(perSecond))}
+}
+
+// scrapeRates reads how many keys the limiters track.
+func (b *builder) scrapeRates(s meter.Scrape) {
 	add := s.Gauges("starling_rate_limiters", "Members, channels and addresses whose rates are tracked.", "of")
-	add(float64(r.members.Len()), "member")
-	add(float64(r.channels.Len()), "channel")
-	add(float64(r.addresses.Len()), "address")
+	add(float64(b.actions.Allowances().Len()), "member")
+	add(float64(b.rates.channels.Len()), "channel")
+	add(float64(b.rates.addresses.Len()), "address")
 }

@@ -3,7 +3,7 @@ package gateway_test
 import (
 	"testing"
 
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // The tests in this folder need private parts of the package. All others are in test/gateway.

@@ -92,10 +92,10 @@ func (l patientListener) Accept() (net.Conn, error) {
 // role in the database lacks a right. An outage does not count: other gateways would do no better.
 func (g *Gateway) awaitRights() {
 	defer g.ready.obstacle.Store(nil)
-	log := failure.Tracker{Messages: failure.Messages{
+	log := failure.Tracker{
 		Logger: g.logger, Level: slog.LevelError,
 		Failed: "not ready, database rights missing", Recovered: "database rights granted",
-	}}
+	}
 	for g.ctx.Err() == nil {
 		err := sleep.AtMost(g.ctx, probeTimeout, g.db.ProbeRoles)
 		if errors.Is(err, postgres.ErrRights) {

@@ -19,18 +19,19 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // Run implements `starling gateway`. It serves clients, operators and other gateways until ctx is
 // done, then drains and returns nil. It returns an error if something cannot start or fails later,
-// or if it has to stop before the database has all kept messages.
+// or if it has to stop before the database has all kept messages, or a webhook all its events.
 func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	if err := cfg.Validate(); err != nil {
 		return err
@@ -235,7 +236,8 @@ var errClosed = errors.New("gateway is closed")
 // Close refuses new connections, closes open ones with 1001, leaves the cluster and waits until
 // everything has stopped. When ctx is done, it drops the remaining connections. Later calls do
 // nothing. To move clients to other gateways first, call [Gateway.Drain]. The last gateway waits up
-// to five seconds for a database that fails, and returns an error if kept messages may be lost.
+// to five seconds for a database that fails, and returns an error if kept messages or webhook
+// events may be lost.
 func (g *Gateway) Close(ctx context.Context) error {
 	var err error
 	g.once.Do(func() {
@@ -270,6 +272,9 @@ func (g *Gateway) leave(ctx context.Context) error {
 	if n := g.history.Unstored(); n > 0 {
 		g.logger.Error("messages not stored", "count", n)
 		err = errors.Join(err, fmt.Errorf("stopped before the database had stored the last messages: %d may be lost", n))
+	}
+	if g.webhooks != nil && g.webhooks.Lost() > 0 {
+		err = errors.Join(err, fmt.Errorf("%w: %d are lost", webhooks.ErrLost, g.webhooks.Lost()))
 	}
 	g.closeDB()
 	g.hub.Close()

@@ -8,33 +8,23 @@ import (
 	"path/filepath"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/reload"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // SecretFile returns the path of a Secret's key for [reload.Read].
 func (c *Config) SecretFile(ref settings.SecretKeyReference) (string, error) {
-	files, err := c.secretFiles(ref)
-	if err != nil {
-		return "", err
-	}
-	return files[0], nil
-}
-
-func (c *Config) secretFiles(ref settings.SecretKeyReference) ([]string, error) {
-	switch files := c.SecretFiles[ref]; {
-	case len(files) > 0:
-		return files, nil
+	switch {
 	case c.SecretsFromEnv && (c.Secrets == "" || os.Getenv(ref.Key) != ""):
-		return []string{reload.FromEnv + ref.Key}, nil
+		return reload.FromEnv + ref.Key, nil
 	case reload.IsFile(c.Secrets):
-		return []string{filepath.Join(c.Secrets, ref.Key)}, nil
+		return filepath.Join(c.Secrets, ref.Key), nil
 	case c.Secrets != "":
-		return []string{filepath.Join(c.Secrets, ref.Name, ref.Key)}, nil
+		return filepath.Join(c.Secrets, ref.Name, ref.Key), nil
 	case manifest.IsVariable(ref.Key):
-		return nil, fmt.Errorf("--secrets or --secrets-from-env is required for %s, such as --secrets .env", ref.Key)
+		return "", fmt.Errorf("--secrets or --secrets-from-env is required for %s, such as --secrets .env", ref.Key)
 	default:
-		return nil, fmt.Errorf("--secrets is required: the folder with the file %s/%s, such as --secrets secrets",
+		return "", fmt.Errorf("--secrets is required: the folder with the file %s/%s, such as --secrets secrets",
 			ref.Name, ref.Key)
 	}
 }
@@ -45,7 +35,7 @@ func (c *Config) checkSecretFiles() error {
 	users := map[string]settings.SecretRef{} // by path
 	for _, ref := range c.SecretRefs() {
 		path, err := c.SecretFile(ref.SecretKeyReference)
-		if err != nil || len(c.SecretFiles[ref.SecretKeyReference]) > 0 {
+		if err != nil {
 			continue // reported when the secret is opened
 		}
 		switch first, isUsed := users[path]; {
@@ -73,9 +63,13 @@ func (c *Config) checkSecret(ref settings.SecretRef, path string) error {
 		return nil
 	}
 	_, err := os.Stat(path)
+	_, folderErr := os.Stat(filepath.Dir(path))
 	switch {
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil
+	case manifest.IsVariable(ref.Key) && folderErr == nil: // as on Kubernetes
+		return fmt.Errorf("%s: not found: %s in the Secret %s: must be %s",
+			ref.Field, ref.Key, ref.Name, manifest.KindOf(ref).What)
 	case manifest.IsVariable(ref.Key):
 		return fmt.Errorf("%s: not found: %s in %s: `starling init` writes the file .env for --secrets",
 			ref.Field, ref.Key, c.Secrets)

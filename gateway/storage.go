@@ -28,7 +28,7 @@ func openDB(
 	if storage == nil {
 		return nil, nil //nolint:nilnil // as for all optional parts of a gateway
 	}
-	path, err := cfg.SecretFile(storage.URLSecretRef)
+	url, err := cfg.databaseURL(storage.URLSecretRef)
 	if err != nil {
 		return nil, fmt.Errorf("storage.postgres.urlSecretRef: %w", err)
 	}
@@ -43,14 +43,29 @@ func openDB(
 		connections = *storage.MaxConnections
 	}
 	return postgres.Open(postgres.Config{
-		URL: postgres.URLFile(path), CAFile: caFile, Schema: storage.Schema, Cluster: cfg.Cluster,
+		URL: url, CAFile: caFile, Schema: storage.Schema, Cluster: cfg.Cluster,
 		Namespace: cfg.namespace(), Logger: logger, Registerer: registerer, OthersHaveData: others,
 		MaxConnections: connections,
 	})
 }
 
-// namespace returns the cluster's namespace. Operators of all releases name it in the address of
-// the mesh's Service.
+// databaseURL returns a [postgres.Config.URL], or an error if the secret is malformed now. Unlike
+// an outage, that would never pass, and a gateway would serve without storing anything.
+func (c *Config) databaseURL(ref settings.SecretKeyReference) (func() (string, error), error) {
+	path, err := c.SecretFile(ref)
+	if err != nil {
+		return nil, err
+	}
+	url := postgres.URLFile(path)
+	text, err := url()
+	if err != nil {
+		return nil, err
+	}
+	return url, postgres.CheckURL(text)
+}
+
+// namespace returns the cluster's namespace. The operator names it in the address of the
+// mesh's Service.
 func (c *Config) namespace() string {
 	if c.Namespace == "" && len(c.Join) == 1 {
 		host, _, _ := strings.Cut(c.Join[0], ":")
@@ -106,13 +121,16 @@ func (g *Gateway) askToFind(
 }
 
 // reviewRemovedRules warns if earlier rules kept messages, and now none does. Otherwise, that is
-// the archiver's job.
+// the archiver's job. It also makes sure that clients get a gap if keep is restored.
 func (g *Gateway) reviewRemovedRules() {
 	const every, retry = time.Minute, 2 * time.Second
 	isKept := func(r settings.HistoryRule) bool { return r.Keep != "" }
 	isNeeded := g.db != nil && !slices.ContainsFunc(g.cfg.History.Rules, isKept)
-	for pause := retry; isNeeded && sleep.For(g.ctx, pause); {
+	for pause := time.Duration(0); isNeeded && sleep.For(g.ctx, pause); {
 		err := sleep.AtMost(g.ctx, every, func(ctx context.Context) (err error) {
+			if err := g.db.MarkIncomplete(ctx); err != nil {
+				return err
+			}
 			isNeeded, err = g.db.ReviewRules(ctx, postgres.Retention{Compile: auth.MatchChannels})
 			return err
 		})

@@ -25,10 +25,19 @@ func (b *builder) newWebhooks() *webhooks.Webhooks {
 			targets[i].Name += fmt.Sprintf("#%d", i)
 		}
 	}
-	return webhooks.New(webhooks.Options{
+	opts := webhooks.Options{
 		Boot: b.boot, Cluster: b.cluster, Targets: targets, Answers: b.answers, NextID: b.ids.next,
 		Random: rand.Float64, Roots: b.access.roots, Logger: b.logger, Registerer: b.registry,
-	})
+	}
+	if b.db != nil && slices.ContainsFunc(b.cfg.Webhooks, hasEvents) {
+		opts.Store = b.db
+	}
+	return webhooks.New(opts)
+}
+
+// hasEvents reports whether a webhook gets more than notices, which have a table of their own.
+func hasEvents(hook settings.Webhook) bool {
+	return slices.ContainsFunc(hook.Events, func(e settings.WebhookEvent) bool { return e != settings.MessagesUnread })
 }
 
 // webhookTarget returns the target of a webhook. keys is nil if the webhook belongs to a Pusher

@@ -5,8 +5,9 @@ cd "$(dirname "$0")/.."
 
 . hack/node.sh
 
-CI=true need_node_22 "the AI chat's page and backend"
+CI=true need_node "the AI chat's page and backend"
 build_client client/js
+build_client client/cli
 npm_install examples/ai-chat
 cd examples/ai-chat
 serve node start.mjs

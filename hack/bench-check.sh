@@ -17,11 +17,11 @@ count() {
 }
 
 count ./hub '^Benchmark(Publish|Join|Leave|Snapshot|ApplyRemote|Digest|ReplaceRemote)$' 1000x
-count ./gateway/base/protocol '^Benchmark(Parse.*|EncodeSnapshot|EncodeWelcome)$' 1000x
-count ./gateway/base/protocol '^BenchmarkEncodeEvent$/^append$' 1000x
+count ./gateway/protocol '^Benchmark(Parse.*|EncodeSnapshot|EncodeWelcome)$' 1000x
+count ./gateway/protocol '^BenchmarkEncodeEvent$/^append$' 1000x
 count ./gateway/edge/fanout '^Benchmark(Enqueue|Flush|Uncork)$' 16000x
 count ./gateway/mesh/link '^Benchmark(Write|Read)Frame$' 1000x
-count ./gateway/base/message '^BenchmarkPublish$' 1000x
+count ./gateway/message '^BenchmarkPublish$' 1000x
 count ./gateway/base/telemetry '^BenchmarkStart$' 1000x
 cat "$out"
 

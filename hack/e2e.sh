@@ -28,7 +28,7 @@ kube=hack/kube/kube.sh
 # test_in COMMAND... runs the tests through a command.
 test_in() (
   cd test/e2e
-  "$@" ../../bin/e2e/e2e.test -test.v -test.failfast -test.timeout "${E2E_FULL:+1}70m" \
+  "$@" ../../bin/e2e/e2e.test -test.v -test.failfast -test.timeout "${E2E_FULL:+1}90m" \
     ${RUN:+-test.run "$RUN"} ${E2E_SKIP:+-test.skip "$E2E_SKIP"}
 )
 

@@ -116,5 +116,5 @@ mark_generated() {
 # is the newest commit that test/compat counts as released.
 previous_release() {
   local commit=${PREVIOUS:-$(git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)}
-  echo "${commit:-86969ebbdb4b884a024a993ed6a8e375bf77662c}"
+  echo "${commit:-ed88f1f273a7edb800eb901818142ad4a6dbdfb3}"
 }

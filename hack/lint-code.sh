@@ -52,7 +52,7 @@ js() {
     checked="$checked$("${config%/*}/node_modules/.bin/tsc" --project "$config" --listFilesOnly)"$'\n'
   done
   typed=$(files '\.[cm]?tsx?$' | grep -Ev "$tests" || true)
-  unchecked=$(grep -vxF "${checked//"$(pwd -P)/"/}" <<<"$typed" || true)
+  unchecked=$(grep -vxFf <(printf '%s' "${checked//"$(pwd -P)/"/}") <<<"$typed" || true)
   [ -z "$unchecked" ] || die "no tsconfig.json includes these files:
 $unchecked"
 

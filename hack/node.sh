@@ -11,22 +11,13 @@ missing() {
   exit 0
 }
 
+has_node() { node -e 'process.exit(parseInt(process.versions.node, 10) < 26 ? 1 : 0)' 2>/dev/null; }
+
 # need_node WHAT checks that node and npm are installed. WHAT is what needs them, in the plural.
 need_node() {
   what=$1
-  node -e 'process.exit(parseInt(process.versions.node, 10) < 20 ? 1 : 0)' 2>/dev/null || missing "node 20 or later"
+  has_node || missing "node 26 or later"
   command -v npm >/dev/null || missing "npm"
-}
-
-has_node_22() { node -e 'process.exit(parseInt(process.versions.node, 10) < 22 ? 1 : 0)' 2>/dev/null; }
-
-# need_node_22 WHAT is like need_node for Node 22. Otherwise, it puts the one of conda-forge into PATH.
-need_node_22() {
-  what=$1
-  has_node_22 && return
-  command -v micromamba >/dev/null || missing "node 22 or later, or micromamba"
-  # shellcheck disable=SC2016 # the other shell expands it
-  PATH=$(bash -c '. "$1/lib.sh" && conda node22 nodejs=22' "$0" "$(dirname "${BASH_SOURCE[0]}")"):$PATH
 }
 
 # need_chromium sets CHROMIUM.

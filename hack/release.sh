@@ -18,7 +18,7 @@ work=$PWD/bin/release-work
 # PyPI would refuse other prereleases, after everything else is published.
 [[ $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-(alpha|beta|rc)(\.?[0-9]+)?)?$ ]] ||
   die "VERSION is \"$VERSION\": must be like v1.2.3, v1.2.3-alpha.1, v1.2.3-beta.1 or v1.2.3-rc.1"
-has npm || die "npm is missing: install node 20 or later"
+has npm || die "npm is missing: install node 26 or later"
 has micromamba || die "micromamba is missing: it installs the tools that build the Python package"
 rm -rf "$out" "$work"
 mkdir -p "$out" "$work"
@@ -66,8 +66,8 @@ say "release notes and checksums"
 previous=$(git describe --tags --abbrev=0 --match 'v*' --exclude "$VERSION" --exclude 'v*-*' 2>/dev/null || true)
 {
   if [ -n "$previous" ]; then
-    printf '## Changes since %s\n\n' "$previous"
-    git log --no-merges --format='- %s' "$previous.." | grep -vE '^- (ci|docs|examples|hack|test)[:/]' | sort
+    awk '/^## / && sections++ { exit } sections' CHANGELOG.md |
+      sed -E "s#\]\((docs|examples)/#](https://github.com/starling-realtime/starling/blob/$VERSION/\1/#g"
   else
     cat hack/first-release.md
   fi

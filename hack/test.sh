@@ -12,6 +12,7 @@
 #   CI=true           fail instead of skipping tests
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
+. hack/node.sh
 
 # The slowest packages come first, so that none of them runs alone at the end.
 PKG=${PKG:-./test/gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/... ./gateway/mesh ./...}
@@ -38,7 +39,7 @@ race_works() { CGO_ENABLED=1 go test -race -run '^$' errors >/dev/null 2>&1; }
 
 # These are tested with the race detector, except for long simulations without goroutines. The
 # nightly tests use it for all.
-raced='/starling/(client|gateway|hub|internal/localcluster)(/|$)'
+raced='/starling/(client|gateway|hub|cmd/internal/localcluster|internal/lifeline)(/|$)'
 raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$'
 
 # These run gateways in real time. They come last, one at a time and with all cores:
@@ -158,7 +159,7 @@ examples() {
       */cursors)
         check=-check
         if ! has_node; then
-          skip "$example: needs node 20 or later"
+          skip "$example: needs node 26 or later"
           continue
         fi
         ;;
@@ -170,7 +171,7 @@ examples() {
     say "examples/outbox in all languages"
     record "examples/outbox in all languages" outbox_example
   else
-    skip "examples/outbox in all languages: needs micromamba, and node 20 or later"
+    skip "examples/outbox in all languages: needs micromamba, and node 26 or later"
   fi
 }
 
@@ -183,8 +184,6 @@ outbox_example() {
 }
 
 has_postgres() { [ -n "${POSTGRES_BIN:-}" ] || has initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
-
-has_node() { node -e 'process.exit(parseInt(process.versions.node, 10) < 20 ? 1 : 0)' 2>/dev/null; }
 
 # with_node runs a part with a script that skips itself if a program is missing, and
 # adds that to the summary.
@@ -238,7 +237,7 @@ case ${1:-} in
   quick)
     RACE=${RACE:-off}
     # Development tools, examples, helpers of tests, and load tests.
-    left_out='/(hack|examples|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
+    left_out='/(hack|examples|starling/bench|internal/(freeport|postgrestest|proc)|test/(charts|demo|drain|e2e))(/|$)'
     # Go tests skip themselves without a word.
     git cat-file -e "$(previous_release)^{commit}" 2>/dev/null ||
       skip "comparison with the releases: needs a Git clone with its history"

@@ -52,6 +52,8 @@ type Event struct {
 	Info string
 	// About is the id of the message that this one belongs to: see [PublishOptions].
 	About string
+	// Key is the publisher's idempotency key. Only the publisher may see it.
+	Key string
 	// Offset is the receivers' position in the channel's history after this event. It is empty in
 	// channels without history.
 	Offset string
@@ -103,7 +105,7 @@ type Signal struct {
 type Format uint8
 
 // MaxFormats is the number of wire formats that an event can cache.
-const MaxFormats = 3
+const MaxFormats = 4
 
 // Encoded returns the event in a wire format and caches the result. Concurrent first calls may each
 // run encode, but all return the same bytes, which must not be modified.
@@ -155,8 +157,9 @@ type positionPayload struct {
 
 // newEvent returns one of the hub's own events. The payload consists of strings, numbers, booleans
 // and valid JSON.
-func newEvent(typ, channel string, payload any) *Event {
-	body, _ := json.Marshal(payload) //nolint:errchkjson // cannot fail for such a payload
+func newEvent[P any](typ, channel string, payload P) *Event {
+	// Marshal would copy a value that is not behind a pointer.
+	body, _ := json.Marshal(&payload) //nolint:errchkjson // cannot fail for such a payload
 	return &Event{Type: typ, Channel: channel, Payload: body, UnixMilli: time.Now().UnixMilli()}
 }
 

@@ -99,9 +99,9 @@ func line(e *Event) string {
 	b := bodyOf(e)
 	switch e.Type {
 	case TypePresenceJoin, TypePresenceLeave:
-		return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", e.Type, b.Channel, b.MemberID, b.Data))
+		return strings.TrimSpace(fmt.Sprintf("%s %s %s %s", e.Type, b.Channel, b.MemberID, string(b.Data)))
 	case TypePresenceUpdate:
-		return fmt.Sprintf("%s %s %s %s", e.Type, b.Channel, b.MemberID, b.Data)
+		return fmt.Sprintf("%s %s %s %s", e.Type, b.Channel, b.MemberID, string(b.Data))
 	case TypeTyping:
 		return fmt.Sprintf("%s %s %s %t", e.Type, b.Channel, b.MemberID, b.Typing)
 	case TypePresenceCount:
@@ -109,7 +109,7 @@ func line(e *Event) string {
 	case TypeGap:
 		return fmt.Sprintf("%s %s %s", e.Type, b.Channel, b.Gateway)
 	default:
-		return fmt.Sprintf("%s %s %s", e.Type, e.Channel, e.Payload)
+		return fmt.Sprintf("%s %s %s", e.Type, e.Channel, string(e.Payload))
 	}
 }
 

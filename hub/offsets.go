@@ -78,5 +78,6 @@ func (e *Event) withOffset(offset string) *Event {
 	return &Event{
 		Type: e.Type, Channel: e.Channel, From: e.From, MID: e.MID, Info: e.Info, About: e.About, Offset: offset,
 		Payload: e.Payload, Signal: e.Signal, Seq: e.Seq, UnixMilli: e.UnixMilli, Change: e.Change, Unopened: e.Unopened,
+		Key: e.Key,
 	}
 }

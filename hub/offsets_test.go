@@ -115,7 +115,7 @@ func FuzzShortOffset(f *testing.F) {
 func TestShortEventsHaveAllFields(t *testing.T) {
 	e := &Event{
 		Type: "a", Channel: "b", From: "c", MID: "d", Info: "e", About: "f", Offset: "g", Payload: []byte("1"),
-		Signal: &Signal{}, Seq: 1, UnixMilli: 2, Change: &Change{}, Unopened: true,
+		Signal: &Signal{}, Seq: 1, UnixMilli: 2, Change: &Change{}, Unopened: true, Key: "k",
 	}
 	require.Equal(t, e, e.withOffset(e.Offset))
 	for field, value := range reflect.ValueOf(e).Elem().Fields() {

@@ -73,7 +73,7 @@ func (h *Hub) Publish(channelName, typ string, payload any, opts PublishOptions)
 	}
 	e := &Event{
 		Type: typ, Channel: channelName, From: opts.From, MID: opts.MID, Payload: body, Signal: opts.Signal,
-		UnixMilli: time.Now().UnixMilli(),
+		Key: opts.Key, UnixMilli: time.Now().UnixMilli(),
 	}
 	s := h.shardOf(channelName)
 	s.mu.Lock()

@@ -49,6 +49,19 @@ func (h *Hub) IsPresent(channelName, memberID string) bool {
 	return c != nil && id != 0 && c.members.boots(id) > 0
 }
 
+// ConnectionsOf returns the number of a member's local connections in the channel.
+func (h *Hub) ConnectionsOf(channelName, memberID string) int {
+	s := h.shardOf(channelName)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c := s.channels[channelName]; c != nil {
+		if local := c.locals[h.ids.lookup(memberID)]; local != nil {
+			return local.connections
+		}
+	}
+	return 0
+}
+
 // MemberCount returns the number of members present in the channel.
 func (h *Hub) MemberCount(channelName string) int {
 	s := h.shardOf(channelName)

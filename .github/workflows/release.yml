@@ -24,12 +24,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
         with:
-          go-version: "1.26" # go.mod would select 1.26.0, without the security fixes
+          go-version: "1.27" # go.mod would select 1.27.0, without the security fixes
           check-latest: true
           cache: false # other workflows can write to the cache
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24 # trusted publishing needs npm 11.5.1
+          node-version: 26
           registry-url: https://registry.npmjs.org
           package-manager-cache: false
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3

@@ -38,8 +38,8 @@ type Auth struct {
 	AllowedOrigins []string `json:"allowedOrigins,omitempty"`
 
 	// rules define what members may do in which channels. With rules, everything that neither a
-	// rule nor a token allows is forbidden, so [] forbids everything. Defaults to no restrictions.
-	// Don't leave the field empty: Kubernetes then ignores it.
+	// rule nor a token allows is forbidden, so [] forbids everything. Defaults to what tokens list, or
+	// everything with type Anonymous. Don't leave the field empty: Kubernetes then ignores it.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
@@ -204,7 +204,7 @@ type Tokens struct {
 
 // TokenAlgorithm is the signature algorithm of a token.
 //
-// +kubebuilder:validation:Enum=HS256;HS384;HS512;RS256;ES256;EdDSA
+// +kubebuilder:validation:Enum=HS256;HS384;HS512;RS256;RS384;RS512;PS256;PS384;PS512;ES256;ES384;ES512;EdDSA
 type TokenAlgorithm string
 
 // TokenKey is a key that verifies tokens: a public key in PEM format, a JWK or a JWK Set. Anything
@@ -219,8 +219,8 @@ type TokenKey struct {
 	Name string `json:"name,omitempty"`
 
 	// algorithm is the key's signature algorithm, if it does not follow from the key. By default,
-	// it is RS256 for RSA, ES256 for P-256, EdDSA for Ed25519, the JWK's own algorithm, or HS256
-	// for a shared secret.
+	// it is the JWK's own algorithm, that of an elliptic curve, RS256 for RSA, or HS256 for a shared
+	// secret.
 	// +optional
 	Algorithm TokenAlgorithm `json:"algorithm,omitempty"`
 

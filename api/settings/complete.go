@@ -120,9 +120,11 @@ func (s *Settings) check() error {
 		require(!rule.Notify || rule.Keep != "", fmt.Sprintf("history.rules[%d].notify", i), needsKeep)
 		require(!rule.Files || rule.Keep != "", fmt.Sprintf("history.rules[%d].files", i), needsKeep)
 		require(!rule.Search || rule.Keep != "", fmt.Sprintf("history.rules[%d].search", i), needsKeep)
+		require(!rule.Quotes || rule.Keep != "", fmt.Sprintf("history.rules[%d].quotes", i), needsKeep)
 	}
 	require(s.Storage.Files == nil || s.Storage.Postgres != nil, "storage.files",
 		"requires storage.postgres, the database that lists the files")
+	s.Storage.Files.check(require)
 	s.Pusher.check(require)
 	s.checkWebhooks(require)
 	s.checkChecks(require)

@@ -98,6 +98,7 @@ func TestContradictions(t *testing.T) {
 		{`history: {rules: [{files: true}]}`, "spec.history.rules[0].files: requires keep"},
 		{`storage: {files: {maxBytes: 1}}`, "spec.storage.files: requires storage.postgres"},
 		{`history: {rules: [{search: true}]}`, "spec.history.rules[0].search: requires keep"},
+		{`history: {rules: [{quotes: true}]}`, "spec.history.rules[0].quotes: requires keep"},
 		{notices(``), ""},
 		{notices(`unreadAfter: 15m`), ""},
 		{notices(`unreadAfter: 4s`), "spec.webhooks[0]: unreadAfter must be 5s to 15m"},

@@ -23,7 +23,7 @@ func (d Duration) Duration() time.Duration {
 	return value
 }
 
-// simpleDuration matches the durations that gateways of v0.1.0 understand.
+// simpleDuration matches a whole number and a unit.
 var simpleDuration = regexp.MustCompile(`^([0-3]?\d{1,6}ms|[0-3]?\d{1,3}s|[0-5]?\dm|1h)$`)
 
 // simple returns d as a whole number and a unit.
@@ -43,16 +43,13 @@ func (d Duration) simple() Duration {
 	return Milliseconds(value)
 }
 
-// SimpleDurations returns the settings with each duration as a whole number and a unit. Gateways of
-// earlier releases understand no other form, and 5m0s then equals 5m.
+// SimpleDurations returns the settings with each duration as a whole number and a unit. 5m0s then
+// equals 5m, so a tool that rewrites a manifest causes no rollout.
 func (s Settings) SimpleDurations() Settings {
 	out := *s.DeepCopy()
 	visit(reflect.ValueOf(&out), "", func(_ string, v reflect.Value) bool {
 		if d, ok := reflect.TypeAssert[Duration](v); ok {
 			v.Set(reflect.ValueOf(d.simple()))
-		}
-		if h, ok := reflect.TypeAssert[Hours](v); ok {
-			v.Set(reflect.ValueOf(h.simple()))
 		}
 		return true
 	})

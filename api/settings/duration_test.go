@@ -55,6 +55,7 @@ func TestDurationsThatGoWrites(t *testing.T) {
 func TestDurationOfHours(t *testing.T) {
 	for text, want := range map[Hours]time.Duration{
 		"720h": 720 * time.Hour, "1h0m0s": time.Hour, "365d": 8760 * time.Hour, "": 0, "month": 0, "d": 0,
+		"forever": Forever,
 	} {
 		require.Equal(t, want, text.Duration(), text)
 	}
@@ -63,8 +64,6 @@ func TestDurationOfHours(t *testing.T) {
 func TestSimpleDurations(t *testing.T) {
 	s := Settings{Auth: Auth{JWT: &Tokens{Leeway: "1m0s"}}, Typing: Typing{TTL: "1.5s"}, Drain: Drain{Window: "120s"}}
 	want := Settings{Auth: Auth{JWT: &Tokens{Leeway: "1m"}}, Typing: Typing{TTL: "1500ms"}, Drain: Drain{Window: "120s"}}
-	s.History.Rules = []HistoryRule{{Keep: "39999d"}, {Keep: "1h0m0s"}, {}}
-	want.History.Rules = []HistoryRule{{Keep: "959976h"}, {Keep: "1h0m0s"}, {}}
 	require.Equal(t, want, s.SimpleDurations())
 	require.EqualValues(t, "1m0s", s.Auth.JWT.Leeway)
 }

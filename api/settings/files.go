@@ -38,7 +38,19 @@ func (f *Files) Complete() Files {
 	return out
 }
 
+// check repeats the schema's rule. f may be nil.
+func (f *Files) check(require func(ok bool, path, message string)) {
+	if f == nil || f.S3 == nil {
+		return
+	}
+	lacksID, lacksSecret := f.S3.AccessKeyIDSecretRef.Name == "", f.S3.SecretAccessKeySecretRef.Name == ""
+	require(lacksID == f.S3.PodIdentity && lacksSecret == f.S3.PodIdentity, "storage.files.s3",
+		"must have either accessKeyIDSecretRef and secretAccessKeySecretRef, or podIdentity: true")
+}
+
 // S3 configures a bucket in Amazon S3, or in a server that speaks its protocol.
+//
+// +kubebuilder:validation:XValidation:rule="self.?podIdentity.orValue(false) ? !has(self.accessKeyIDSecretRef) && !has(self.secretAccessKeySecretRef) : has(self.accessKeyIDSecretRef) && has(self.secretAccessKeySecretRef)",message="must have either accessKeyIDSecretRef and secretAccessKeySecretRef, or podIdentity: true"
 type S3 struct {
 	// endpoint is the server without the bucket, such as https://s3.eu-central-1.amazonaws.com.
 	// +required
@@ -68,12 +80,18 @@ type S3 struct {
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9_-][A-Za-z0-9._/-]*$`
 	Prefix string `json:"prefix,omitempty"`
 
+	// podIdentity uses the cloud identity of the pod instead of a key, as on EKS. The node's is never
+	// used.
+	// +optional
+	PodIdentity bool `json:"podIdentity,omitempty"`
+
 	// accessKeyIDSecretRef refers to the ID of a key that may put, get and delete objects. It can
-	// change while gateways run.
-	// +required
+	// change while gateways run. Required without podIdentity.
+	// +optional
 	AccessKeyIDSecretRef SecretKeyReference `json:"accessKeyIDSecretRef,omitzero"`
 
 	// secretAccessKeySecretRef refers to that key's secret. It can change while gateways run.
-	// +required
+	// Required without podIdentity.
+	// +optional
 	SecretAccessKeySecretRef SecretKeyReference `json:"secretAccessKeySecretRef,omitzero"`
 }

@@ -16,6 +16,7 @@ type History struct {
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?notify.orValue(false)",message="notify requires keep"
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?files.orValue(false)",message="files requires keep"
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?search.orValue(false)",message="search requires keep"
+// +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?quotes.orValue(false)",message="quotes requires keep"
 type HistoryRule struct {
 	// channels are patterns for channel names: 1 to 200 characters without braces and with at most
 	// four *, which must not be adjacent. Use * for any characters.
@@ -47,9 +48,9 @@ type HistoryRule struct {
 	// +kubebuilder:validation:Maximum=67108864
 	Bytes *int `json:"bytes,omitempty"`
 
-	// keep is how long messages are kept in storage.postgres, in days or hours, such as 365d or 12h.
-	// messages, seconds and bytes then only limit the copy in memory. A shorter keep waits a day
-	// before it deletes more. Defaults to no copy in the database.
+	// keep is how long messages are kept in storage.postgres, in days or hours, such as 365d or 12h,
+	// or forever. messages, seconds and bytes then only limit the copy in memory. A shorter keep waits
+	// a day before it deletes more. Defaults to no copy in the database.
 	// +optional
 	Keep Hours `json:"keep,omitempty"`
 
@@ -71,6 +72,11 @@ type HistoryRule struct {
 	// search lets members search the messages of their rooms. It requires keep.
 	// +optional
 	Search bool `json:"search,omitempty"`
+
+	// quotes lets members quote a message by its mid, and adds the original to pages. It requires
+	// keep. If your backend checks messages, it must accept the field quote.
+	// +optional
+	Quotes bool `json:"quotes,omitempty"`
 }
 
 // complete sets the fields that are omitted to their defaults.

@@ -96,7 +96,7 @@ type Capacity struct {
 	HistoryBytes *int `json:"historyBytes,omitempty"`
 
 	// unfinishedBytes is the maximum memory for messages that clients have only partly sent, in
-	// bytes. The first 4 KiB of each message don't count.
+	// bytes. Below 1 MiB, clients cannot compress.
 	// +optional
 	// +kubebuilder:validation:Minimum=1024
 	// +kubebuilder:validation:Maximum=1073741824

@@ -17,6 +17,9 @@ type SecretRef struct {
 func (s Settings) SecretRefs() []SecretRef {
 	var refs []SecretRef
 	visit(reflect.ValueOf(s), "spec", func(field string, v reflect.Value) bool {
+		if s3, ok := reflect.TypeAssert[S3](v); ok && s3.PodIdentity {
+			return false // its references are empty
+		}
 		ref, ok := reflect.TypeAssert[SecretKeyReference](v)
 		if ok {
 			refs = append(refs, SecretRef{field, ref})

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"fmt"
 	"strings"
 	"time"
 )
@@ -48,24 +47,23 @@ type Postgres struct {
 	MaxConnections *int `json:"maxConnections,omitempty"`
 }
 
-// Hours is a duration of whole hours or days, such as 720h or 30d.
+// Hours is a duration of whole hours or days, such as 720h or 30d, or forever.
 //
 // +kubebuilder:validation:MaxLength=12
-// +kubebuilder:validation:Pattern=`^([1-9][0-9]{0,5}h(0m(0s)?)?|([1-9][0-9]{0,3}|[1-3][0-9]{4})d)$`
+// +kubebuilder:validation:Pattern=`^([1-9][0-9]{0,5}h(0m(0s)?)?|([1-9][0-9]{0,3}|[1-3][0-9]{4})d|forever)$`
 type Hours string
+
+// Forever is the duration of "forever": 228 years, and longer than any other. The database records
+// it, so that each release sees any other keep as a shorter one. Never change it.
+const Forever = 2_000_000 * time.Hour
 
 // Duration converts h. It returns 0 if h is empty or invalid.
 func (h Hours) Duration() time.Duration {
+	if h == "forever" {
+		return Forever
+	}
 	if days, ok := strings.CutSuffix(string(h), "d"); ok {
 		return 24 * Duration(days+"h").Duration()
 	}
 	return Duration(h).Duration()
-}
-
-// simple returns h in hours, because gateways of earlier releases know no days.
-func (h Hours) simple() Hours {
-	if !strings.HasSuffix(string(h), "d") {
-		return h
-	}
-	return Hours(fmt.Sprintf("%dh", h.Duration()/time.Hour))
 }

@@ -109,6 +109,18 @@ type ServiceSpec struct {
 	SessionAffinity SessionAffinity `json:"sessionAffinity,omitempty"`
 }
 
+// Exposure selects the paths of an Ingress and an HTTPRoute.
+//
+// +kubebuilder:validation:Enum=All;Clients
+type Exposure string
+
+const (
+	// ExposeAll includes the HTTP API, for backends outside Kubernetes.
+	ExposeAll Exposure = "All"
+	// ExposeClients only has what clients need: connections, files and the custom elements.
+	ExposeClients Exposure = "Clients"
+)
+
 // Hostname is a DNS name in lower case, such as chat.example.com or *.example.com.
 //
 // +kubebuilder:validation:MinLength=1

@@ -59,7 +59,8 @@ type PodSpec struct {
 	// +kubebuilder:validation:MaxProperties=32
 	NodeSelector map[string]LabelValue `json:"nodeSelector,omitempty"`
 
-	// tolerations let the pods run on tainted nodes.
+	// tolerations let the pods run on tainted nodes. Unless they say otherwise, pods are evicted 30 s
+	// after their node has become unreachable or not ready.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name="Mesh",type=string,JSONPath=`.status.conditions[?(@.type=="MeshConverged")].status`
 // +kubebuilder:printcolumn:name="Degraded",type=string,JSONPath=`.status.conditions[?(@.type=="Degraded")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Degraded")].reason`
+// +kubebuilder:printcolumn:name="Address",type=string,JSONPath=`.status.address`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Checked",type=date,JSONPath=`.status.checkedAt`
 // +kubebuilder:printcolumn:name="Version",type=string,priority=1,JSONPath=`.status.version`
@@ -79,8 +80,22 @@ type RealtimeClusterSpec struct {
 	// +optional
 	Autoscaling *AutoscalingSpec `json:"autoscaling,omitempty"`
 
+	// stopped stops all gateways, whatever replicas and autoscaling say. The condition Stopped is true
+	// once none is left.
+	// +optional
+	Stopped bool `json:"stopped,omitempty"`
+
+	// generateSecret is the name of a Secret that the operator creates, with STARLING_URL and a
+	// random value for each of its keys that the spec refers to. It generates a key only once, and
+	// the Secret outlasts the cluster.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
+	GenerateSecret string `json:"generateSecret,omitempty"`
+
 	// reconcilePolicy is Active, or Paused to stop the operator from changing anything. While
-	// paused, it still updates the status.
+	// paused, it still updates the status, and labels the gateways that work.
 	// +optional
 	// +kubebuilder:default=Active
 	ReconcilePolicy ReconcilePolicy `json:"reconcilePolicy,omitempty"`
@@ -102,6 +117,11 @@ type RealtimeClusterSpec struct {
 	// CustomResourceDefinition must be installed.
 	// +optional
 	HTTPRoute *HTTPRouteSpec `json:"httpRoute,omitempty"`
+
+	// expose is what ingress and httpRoute make public: All, or Clients for only the paths that
+	// clients need, without the HTTP API. Defaults to All.
+	// +optional
+	Expose Exposure `json:"expose,omitempty"`
 
 	// mesh configures how gateways authenticate each other.
 	// +optional

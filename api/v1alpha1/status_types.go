@@ -24,6 +24,9 @@ const (
 	// ConditionBalanced means that no gateway has significantly more clients than the others. It is
 	// only present when spec.rebalance.policy is Even.
 	ConditionBalanced = "Balanced"
+	// ConditionStopped means that no gateway is left, not even on a failed node. It is only present
+	// when spec.stopped is set.
+	ConditionStopped = "Stopped"
 	// ConditionReconciling means that the latest spec is not in effect yet. Helm and Flux wait
 	// while it is true.
 	ConditionReconciling = "Reconciling"
@@ -91,6 +94,17 @@ type RealtimeClusterStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	Channels *int64 `json:"channels,omitempty"`
 
+	// address is where clients connect from outside, without a scheme: that of spec.ingress,
+	// spec.httpRoute or the load balancer.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=512
+	Address string `json:"address,omitempty"`
+
+	// generatedSecret is set once the Secret in spec.generateSecret has existed.
+	// +optional
+	GeneratedSecret *GeneratedSecret `json:"generatedSecret,omitempty"`
+
 	// image is the container image for new gateways.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -118,6 +132,23 @@ type RealtimeClusterStatus struct {
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=200
 	Gateways []GatewayStatus `json:"gateways,omitempty"`
+}
+
+// A GeneratedSecret is a Secret that the operator does not generate again.
+type GeneratedSecret struct {
+	// name is the Secret's name.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	Name string `json:"name,omitempty"`
+
+	// keys are those that the spec refers to, and that have existed.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=253
+	Keys []string `json:"keys,omitempty"`
 }
 
 // A Handover announces the image that a new operator will roll out once it leads.

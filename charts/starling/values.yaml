@@ -132,7 +132,8 @@ podLabels: {}
 podAnnotations: {}
 # Node labels that the operator's pods require.
 nodeSelector: {}
-# Node taints that the operator's pods tolerate.
+# Node taints that the operator's pods tolerate. Unless these say otherwise, a pod leaves a failed
+# node after 30 s.
 tolerations: []
 # Affinity of the operator's pods.
 affinity: {}

@@ -8,7 +8,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/starling-realtime/starling/internal/kubestatus"
+	"github.com/starling-realtime/starling/cmd/internal/kubestatus"
 )
 
 func main() { os.Exit(run()) }

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
-	"github.com/starling-realtime/starling/internal/bench"
-	"github.com/starling-realtime/starling/internal/bench/dialect"
-	"github.com/starling-realtime/starling/internal/bench/load"
+	"github.com/starling-realtime/starling/bench"
+	"github.com/starling-realtime/starling/bench/dialect"
+	"github.com/starling-realtime/starling/bench/load"
 )
 
 // benchLoad is the hidden subcommand that runs a load generator.

@@ -18,10 +18,10 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/bench"
+	"github.com/starling-realtime/starling/bench/load"
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
-	"github.com/starling-realtime/starling/internal/bench"
-	"github.com/starling-realtime/starling/internal/bench/load"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 

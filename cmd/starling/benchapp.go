@@ -16,12 +16,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/bench"
+	"github.com/starling-realtime/starling/bench/gateways"
+	"github.com/starling-realtime/starling/bench/load"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
-	"github.com/starling-realtime/starling/internal/bench"
-	"github.com/starling-realtime/starling/internal/bench/gateways"
-	"github.com/starling-realtime/starling/internal/bench/load"
 )
 
 func benchApp(f *scenarioFlags) scenarioFunc {
@@ -117,7 +117,7 @@ func findBenchDatabase(s *bench.Scenario, args []string) (db benchDatabase, err 
 
 // benchConfig returns the configuration of anonymous gateways with some flags.
 func benchConfig(args []string) (cfg gateway.Config, err error) {
-	flags := gatewayFlags{cfg: gateway.DefaultConfig(), old: newOldFlags()}
+	flags := gatewayFlags{cfg: gateway.DefaultConfig()}
 	fs := pflag.NewFlagSet("gateway", pflag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	flags.bind(fs)

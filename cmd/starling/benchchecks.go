@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/starling-realtime/starling/internal/bench"
+	"github.com/starling-realtime/starling/bench"
 )
 
 func benchChecks(f *scenarioFlags) scenarioFunc {

@@ -16,9 +16,9 @@ import (
 	"strings"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/bench"
+	"github.com/starling-realtime/starling/bench/gateways"
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
-	"github.com/starling-realtime/starling/internal/bench"
-	"github.com/starling-realtime/starling/internal/bench/gateways"
 )
 
 // run runs a scenario and shows the report. Without --address, it starts gateways.
@@ -136,6 +136,7 @@ func (f *benchFlags) authFlags(dir string, server *bench.Server) ([]string, erro
 	server.TokenKey = secret
 	return []string{
 		"--secrets=" + dir, "--set=auth.type=JWT",
+		`--set=auth.rules=[{channels: ["*"], allow: [join, publish, presence, typing, history]}]`,
 		"--set=auth.jwt.keys=[{name: bench, algorithm: " + algorithm + ", secretRef: {name: bench, key: key}}]",
 	}, createSecret(dir, "key", public)
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/starling-realtime/starling/internal/bench"
-	"github.com/starling-realtime/starling/internal/bench/dialect"
+	"github.com/starling-realtime/starling/bench"
+	"github.com/starling-realtime/starling/bench/dialect"
 )
 
 // A benchScenario is a subcommand of `starling bench`.

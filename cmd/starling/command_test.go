@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
-	"github.com/starling-realtime/starling/internal/localcluster"
+	"github.com/starling-realtime/starling/cmd/internal/localcluster"
 )
 
 // asStarling is set for the processes that tests start, which makes this program starling.
@@ -206,7 +206,11 @@ func TestCommandLineErrors(t *testing.T) {
 		},
 		"database with an invalid URL": {
 			"up -f " + keeping + " --secrets " + dir + "/mistyped", exitError,
-			"spec.storage.postgres: preparing the database: invalid database URL: must be like postgres://",
+			"spec.storage.postgres.urlSecretRef: invalid database URL: must be like postgres://",
+		},
+		"gateway with an invalid URL": {
+			"gateway --listen=127.0.0.1:0 --admin-listen=127.0.0.1:0 -f " + keeping + " --secrets " + dir + "/mistyped",
+			exitError, "storage.postgres.urlSecretRef: invalid database URL: must be like postgres://",
 		},
 		"timeout too long":     {"up --replicas=0 --shutdown-timeout=61m " + anonymous, exitUsage, "timeout is 1h1m0s"},
 		"hidden command":       {"bench laod", exitUsage, `unknown command "laod" (try`},

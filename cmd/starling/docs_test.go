@@ -22,7 +22,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/config/crd"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 )
 
 var update = flag.Bool("update", false, "update the tables in docs/configuration.md")
@@ -101,7 +101,8 @@ func TestPagesShowOnlyValidManifests(t *testing.T) {
 			text, err := os.ReadFile(page)
 			require.NoError(t, err)
 			for _, block := range code.FindAllStringSubmatch(string(text), -1) {
-				complete := whole(block[1])
+				documents := strings.Split(block[1], "\n---\n") // objects of other kinds come first
+				complete := whole(documents[len(documents)-1])
 				if strings.Contains(complete, "\nkind: RealtimeCluster\n") {
 					checked++
 					cluster, err := manifest.Parse([]byte(complete))

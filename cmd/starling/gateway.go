@@ -16,7 +16,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
-	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
+	"github.com/starling-realtime/starling/internal/lifeline"
 )
 
 // supervisorDirFlag is only set by `starling up`: see package lifeline.
@@ -25,16 +25,18 @@ const supervisorDirFlag = "supervisor-dir"
 // prepareFlag is only set by `starling dev`: see [prepare].
 const prepareFlag = "prepare"
 
+// ignoreVariablesFlag is only set by `starling dev`, whose environment is the app's: variables such
+// as STARLING_JOIN then set no flags.
+const ignoreVariablesFlag = "ignore-variables"
+
 // gatewayFlags are the flags of `starling gateway`.
 type gatewayFlags struct {
 	manifestFlags
 	cfg             gateway.Config
-	old             *oldFlags
 	anonymous, demo bool
 	supervisorDir   string
 	prepare         bool
-	// warnings are those about the manifest that the gateway can't find in its settings.
-	warnings []string
+	ignoreVariables bool
 }
 
 func (f *gatewayFlags) bind(fs *pflag.FlagSet) {
@@ -43,11 +45,11 @@ func (f *gatewayFlags) bind(fs *pflag.FlagSet) {
 		"let clients choose their own member ID with ?member=; only for testing and trusted networks")
 	fs.BoolVar(&f.demo, "demo", f.demo, "serve the demo page at /")
 	f.cfg.BindFlags(fs)
-	fs.AddFlagSet(f.old.FlagSet)
 	fs.StringVar(&f.supervisorDir, supervisorDirFlag, "", "")
 	fs.BoolVar(&f.prepare, prepareFlag, false, "")
-	if err := errors.Join(fs.MarkHidden(supervisorDirFlag), fs.MarkHidden(prepareFlag)); err != nil {
-		panic(err) // only fails for unknown flags
+	fs.BoolVar(&f.ignoreVariables, ignoreVariablesFlag, false, "")
+	for _, name := range []string{supervisorDirFlag, prepareFlag, ignoreVariablesFlag} {
+		fs.Lookup(name).Hidden = true
 	}
 }
 
@@ -56,7 +58,11 @@ func (f *gatewayFlags) config(
 	fs *pflag.FlagSet, getenv func(string) (string, bool), std streams,
 ) (gateway.Config, error) {
 	cfg := &f.cfg
-	if err := gateway.ReadEnvironment(publicFlags(fs), getenv); err != nil {
+	err := refuseRemovedVariables(getenv)
+	if err == nil && !f.ignoreVariables {
+		err = gateway.ReadEnvironment(publicFlags(fs), getenv)
+	}
+	if err != nil {
 		return *cfg, usageError{err}
 	}
 	var set []string
@@ -66,11 +72,7 @@ func (f *gatewayFlags) config(
 	if fs.Changed("demo") {
 		set = append(set, fmt.Sprint("demo=", f.demo))
 	}
-	old, err := f.old.read(getenv, f.anonymous, std.err)
-	if err != nil {
-		return *cfg, usageError{err}
-	}
-	cluster, err := f.read(std, append(set, old...)...)
+	cluster, err := f.read(std, set...)
 	if err != nil {
 		return *cfg, err
 	}
@@ -78,7 +80,6 @@ func (f *gatewayFlags) config(
 		cfg.Cluster = cluster.Name
 	}
 	cfg.Namespace = cmp.Or(cfg.Namespace, cluster.Namespace)
-	cfg.SecretFiles, f.warnings = f.old.secretFiles, cluster.TextWarnings
 	if !fs.Changed("mesh-listen") && cfg.MeshKeyFile == "" && cfg.MeshAdvertise == "" && len(cfg.Join) == 0 {
 		cfg.MeshListen = ""
 	}
@@ -89,7 +90,7 @@ func (f *gatewayFlags) config(
 }
 
 func newGateway(std streams) *cobra.Command {
-	flags := gatewayFlags{cfg: gateway.DefaultConfig(), old: newOldFlags()}
+	flags := gatewayFlags{cfg: gateway.DefaultConfig()}
 	cmd := &cobra.Command{
 		Use:   "gateway",
 		Short: "Run a gateway",
@@ -124,11 +125,7 @@ func newGateway(std streams) *cobra.Command {
 				defer cancel()
 				lifeline.Follow(std.in, flags.supervisorDir, cancel)
 			}
-			logger := newLogger(std, cfg)
-			for _, warning := range flags.warnings {
-				logger.Warn("probable mistake in the manifest", "problem", warning)
-			}
-			return gateway.Run(ctx, cfg, logger)
+			return gateway.Run(ctx, cfg, newLogger(std, cfg))
 		},
 	}
 	cmd.Flags().SortFlags = false

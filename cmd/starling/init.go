@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/starling-realtime/starling/internal/setup"
+	"github.com/starling-realtime/starling/cmd/internal/setup"
 )
 
 func newInit(std streams) *cobra.Command {

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/reload"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // initialize runs `starling init` for a manifest in a folder, and returns what it prints.
@@ -133,16 +133,16 @@ func TestInitFillsAFolderForOtherKeys(t *testing.T) {
 	requireUsable(t, dir, "secrets")
 }
 
-// The commands in the samples' comments create every Secret that the samples name.
+// The commands in the samples' comments create every Secret that the samples name. The operator
+// generates those of the production sample.
 func TestSamplesGetTheirSecretsFromInit(t *testing.T) {
 	commands := regexp.MustCompile(`(?m)^ *#   (?:starling init(.*)|kubectl create secret generic (\S+) (.*))$`)
-	optional := regexp.MustCompile(`(?m)^ {2}# ([ -]*\w+:.*)$`)
-	for _, name := range []string{"jwt", "postgres", "production"} {
+	for _, name := range []string{"httproute", "jwt", "loadbalancer", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			path, dir := "config/samples/realtimecluster-"+name+".yaml", t.TempDir()
 			sample, copied := contentOf(t, "..", "..", path), filepath.Join(dir, "cluster.yaml")
 			require.Contains(t, sample, "#   cp "+path+" cluster.yaml\n")
-			require.NoError(t, os.WriteFile(copied, []byte(optional.ReplaceAllString(sample, "  $1")), 0o600))
+			require.NoError(t, os.WriteFile(copied, []byte(sample), 0o600))
 			sources := map[string]string{}
 			for _, m := range commands.FindAllStringSubmatch(sample, -1) {
 				if m[2] == "" {

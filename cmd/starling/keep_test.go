@@ -17,8 +17,8 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -151,11 +151,11 @@ func TestACopyInAnotherNamespaceCannotUseTheOriginalsTables(t *testing.T) {
 	t.Parallel()
 	db, secrets := postgrestest.Start(t), filepath.Join(t.TempDir(), ".env")
 	require.NoError(t, os.WriteFile(secrets, []byte("URL="+db.URL()), 0o600))
-	rendered := contentOf(t, "../../controllers/resources/testdata/minimal.golden.yaml") // in the namespace web
+	rendered := contentOf(t, "../../controllers/resources/testdata/minimal.golden.yaml")
 	for source, flagsIn := range map[string]func(namespace string) []string{
 		"operator": func(namespace string) []string {
 			flags := regexp.MustCompile(`--(cluster|namespace|join|mesh-key-file)=.*`)
-			return flags.FindAllString(strings.ReplaceAll(rendered, "web", namespace), -1)
+			return flags.FindAllString(strings.ReplaceAll(rendered, "$(POD_NAMESPACE)", namespace), -1)
 		},
 		"manifest": func(namespace string) []string {
 			path := filepath.Join(t.TempDir(), "cluster.yaml")

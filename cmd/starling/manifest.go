@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 	"github.com/starling-realtime/starling/gateway/base/reload"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // specVariable is the environment variable with the settings of a RealtimeCluster's gateways, as

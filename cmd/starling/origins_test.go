@@ -8,7 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 )
 
 // The validators of manifests and gateways must agree, but neither package may import the other.

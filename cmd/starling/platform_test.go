@@ -22,9 +22,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/client"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -158,13 +158,12 @@ func TestUpPassesVariablesToItsGateways(t *testing.T) {
 	(&instance{t: t, address: up.address(), secrets: variables(t, dir)}).publish("hello")
 }
 
-// The test plays systemd: it runs the unit's command with the unit's variables, on a free port.
-func TestTheUnitForSystemdKeepsMessagesAcrossARestart(t *testing.T) {
+// The test plays systemd: it runs the unit's command, on a free port.
+func TestTheUnitForSystemdKeepsMessagesAndEndsDeletedKeys(t *testing.T) {
 	t.Parallel()
 	dir, db := t.TempDir(), postgrestest.Start(t)
 	initialize(t, dir, "--database", db.URL())
 	page := strings.NewReplacer("\\\n", "", "/etc/starling", dir).Replace(contentOf(t, "../../docs/one-server.md"))
-	require.Contains(t, page, "\nEnvironmentFile="+dir+"/.env\n")
 	command := regexp.MustCompile(`(?m)^ExecStart=\S+/starling (.*)$`).FindStringSubmatch(page)
 	require.NotNil(t, command)
 	start := func() *instance {
@@ -182,9 +181,19 @@ func TestTheUnitForSystemdKeepsMessagesAcrossARestart(t *testing.T) {
 		return nil
 	})
 	first.process.Kill()
-	status, history := start().request("GET", "/v1/channels/chat:1/history", "")
+	second := start()
+	status, history := second.request("GET", "/v1/channels/chat:1/history", "")
 	require.Equal(t, http.StatusOK, status, history)
 	require.Contains(t, history, `"hello"`)
+
+	rest := regexp.MustCompile(`(?m)^STARLING_KEY=.*\n`).ReplaceAllString(contentOf(t, dir, ".env"), "")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, ".env"), []byte(rest), 0o600))
+	eventually(t, "the deleted key is refused", func() error {
+		if status, _ := second.request("GET", "/v1/channels/chat:1/history", ""); status != http.StatusUnauthorized {
+			return errNotYet
+		}
+		return nil
+	})
 }
 
 func TestOneGatewayNeedsNoMeshKey(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/bench/loadtest"
 )
 
 const withHistory = head + `spec:

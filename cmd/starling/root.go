@@ -64,8 +64,8 @@ func newRoot(std streams) *cobra.Command {
 	root.SetErr(std.err)
 	root.SetFlagErrorFunc(explainFlag)
 	root.CompletionOptions.HiddenDefaultCmd = true
-	root.AddCommand(newInit(std), newGateway(std), newUp(std), newStatus(std), newHealth(), newAdminToken(),
-		newBench(std), newSchema(), newVersion())
+	root.AddCommand(newInit(std), newGateway(std), newUp(std), newStatus(std), newHealth(), newToken(std),
+		newAdminToken(), newBench(std), newSchema(), newVersion())
 	return root
 }
 
@@ -99,6 +99,9 @@ func unknownCommand(cmd *cobra.Command, name string) error {
 // explainFlag adds a suggestion to errors about unknown flags.
 func explainFlag(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		if name := unknown.GetSpecifiedName(); cmd.Name() == "gateway" && removedFlags[name] != "" {
+			return usageError{removedError("--"+name, name)}
+		}
 		var known []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden {

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // Without rules, clients may do everything. With an empty list of rules, they may do nothing.

@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"github.com/starling-realtime/starling/cmd/internal/statusview"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
-	"github.com/starling-realtime/starling/internal/statusview"
 )
 
 // maxKeyFile is the maximum size of an API key file in bytes.

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 // admin starts a gateway with the given --admin-listen and returns the URL of its admin API.

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"github.com/starling-realtime/starling/cmd/internal/localcluster"
+	"github.com/starling-realtime/starling/cmd/internal/localcluster/view"
 	"github.com/starling-realtime/starling/config/samples"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/localcluster"
-	"github.com/starling-realtime/starling/internal/localcluster/view"
 )
 
 // upFlags are the flags of `starling up`.
@@ -80,6 +80,9 @@ func newUp(std streams) *cobra.Command {
 
 // options reads the manifest and validates everything before any process is started.
 func (f *upFlags) options(set *pflag.FlagSet, std streams) (opts localcluster.Options, err error) {
+	if err := refuseRemovedVariables(os.LookupEnv); err != nil {
+		return opts, usageError{err}
+	}
 	source := cmp.Or(f.file, "demo cluster")
 	if f.file == "" {
 		fmt.Fprintln(std.err, "note: without a FILE, this is a demo cluster in which everybody may do everything")

@@ -16,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
+	"github.com/starling-realtime/starling/internal/lifeline"
 )
 
 const head = "apiVersion: realtime.starling.dev/v1alpha1\nkind: RealtimeCluster\nmetadata: {name: chat}\n"
@@ -182,7 +182,7 @@ func TestTokensAndDemoPage(t *testing.T) {
 	up := startUp(t, head+`spec:
   replicas: 2
   auth: {type: JWT, jwt: {keys: [{name: primary, secretRef: {name: chat-jwt, key: key}}]}}
-`, "--secrets", secrets(t, secret+"\n"), "--set", "demo=true")
+`, "--secrets", secrets(t, secret+"\n"), "--set", "demo=true", "--set", "auth.rules=[{channels: [general], allow: [join, presence]}]")
 	address := up.address()
 
 	response, err := http.Get("http://" + address + "/")

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 var errNotYet = errors.New("not yet")

@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/internal/manifest"
-	"github.com/starling-realtime/starling/internal/setup"
+	"github.com/starling-realtime/starling/cmd/internal/setup"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 )
 
 func TestOurOwnManifestsCauseNoWarning(t *testing.T) {
@@ -39,7 +39,7 @@ func TestAManifestWithAProbableMistakeStartsWithAWarning(t *testing.T) {
 	dir := t.TempDir()
 	initialize(t, dir)
 	file := filepath.Join(dir, "cluster.yaml")
-	text := strings.Replace(contentOf(t, file), `{channels: ["chat:*"]}`, "{channels: [“chat:*”]}", 1)
+	text := strings.Replace(contentOf(t, file), `{channels: ["chat:*", `, "{channels: [“chat:*”, ", 1)
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 	const want = `spec\.history\.rules\[0\].*has quotes`
 	require.Regexp(t, want, initialize(t, dir))
@@ -67,22 +67,19 @@ func TestAManifestWithAProbableMistakeStartsWithAWarning(t *testing.T) {
 	})
 }
 
-func TestRolesWithoutAValueFailTheCheckButStillStart(t *testing.T) {
-	dir := t.TempDir()
-	initialize(t, dir, "--database=postgres:///chat")
-	file := filepath.Join(dir, "cluster.yaml")
-	text := strings.Replace(contentOf(t, file), "roles: [moderator]", "roles: ", 1)
-	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
-	const want = "spec.auth.rules[2].to.roles has no value"
-	require.Contains(t, initialize(t, dir), want)
-	require.ErrorContains(t, setup.Check(file), want)
-
-	args := []string{"gateway", "--file=" + file, "--secrets-from-env", "--listen=env:PORT"}
-	i := launchInstance(t, dir, asItIs, args, nil)
-	eventually(t, "the gateway warns and starts", func() error {
-		if log := i.process.Output(); !strings.Contains(log, want) || !strings.Contains(log, "gateway started") {
-			return errors.New(log)
-		}
-		return nil
-	})
+func TestAManifestThatLetsStrangersInIsRefused(t *testing.T) {
+	for _, test := range []struct{ old, edited, want string }{
+		{"roles: [moderator]", "roles: ", "spec.auth.rules[2].to.roles: "},
+		{"jwt:\n", "jwt:\n      jwksURL: https://appleid.apple.com/auth/keys\n", "set issuer and audiences"},
+	} {
+		dir := t.TempDir()
+		initialize(t, dir, "--database=postgres:///chat")
+		file := filepath.Join(dir, "cluster.yaml")
+		require.NoError(t, os.WriteFile(file, []byte(strings.Replace(contentOf(t, file), test.old, test.edited, 1)), 0o600))
+		require.ErrorContains(t, setup.Check(file), test.want)
+		// Without secrets, it could never start, and so never fetches these keys.
+		code, _, errs := call(t, "gateway", "--file="+file, "--listen=127.0.0.1:0", "--admin-listen=127.0.0.1:0")
+		require.Equal(t, exitError, code)
+		require.Contains(t, errs, test.want)
+	}
 }

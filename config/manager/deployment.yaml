@@ -16,6 +16,10 @@ spec:
       serviceAccountName: starling-operator
       # More than the operator takes to give back its Lease.
       terminationGracePeriodSeconds: 30
+      # By default, it would stay on a failed node for five minutes, and nothing would roll out.
+      tolerations:
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
       securityContext:
         runAsNonRoot: true
         seccompProfile:

@@ -30,6 +30,10 @@ spec:
     allowedOrigins:
       - https://app.example.com
       - https://*.preview.example.com
+    # For any other channel, a member needs a token that lists it in "channels".
+    rules:
+      - {channels: ["user:{sub}"], allow: [join, presence, history]}
+      - {channels: ["public:*"], allow: [join, publish, presence, typing, history]}
 
   capacity:
     connections: 20000

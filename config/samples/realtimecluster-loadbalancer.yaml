@@ -1,4 +1,9 @@
 # Behind the cloud provider's load balancer, with clients' own addresses.
+# Write the key for tokens to the folder "secrets", and give it to Kubernetes and to your backend:
+#   cp config/samples/realtimecluster-loadbalancer.yaml cluster.yaml
+#   starling init
+#   kubectl create secret generic chat-jwt --from-file=secrets/chat-jwt
+#   kubectl apply -f cluster.yaml
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
@@ -6,7 +11,13 @@ metadata:
 spec:
   replicas: 3
   auth:
-    type: Anonymous
+    type: JWT
+    jwt:
+      keys: [{name: primary, secretRef: {name: chat-jwt, key: key}}]
+    allowedOrigins: [https://app.example.com]
+    # Each member may use their own channel, and those that their token's "channels" lists.
+    rules:
+      - {channels: ["user:{sub}"], allow: [join, presence, history]}
   service:
     type: LoadBalancer
     externalTrafficPolicy: Local

@@ -1,5 +1,6 @@
-# A chat whose messages are kept for a year in PostgreSQL: see docs/database.md. The database's URL is
-# in a Secret, such as the one that CloudNativePG creates:
+# Public demo: a chat that anybody may join under any name, and whose messages are kept for a year in
+# PostgreSQL. For real users, start from realtimecluster-production.yaml. The database's URL is in a Secret,
+# such as the one that CloudNativePG creates:
 #   kubectl create secret generic chat-db --from-literal=uri=postgres://USER:PASSWORD@HOST:5432/DATABASE
 # Without Kubernetes, it is a file, here for a server on the same machine:
 #   createdb chat
@@ -15,10 +16,10 @@ spec:
 
   auth:
     type: Anonymous
-    # Nobody proves who they are, so there are no authors who can change only their own messages.
+    # Nobody proves who they are, so nobody may change a stored message.
     rules:
       - channels: ["*"]
-        allow: [join, publish, presence, typing, history, edit]
+        allow: [join, publish, presence, typing, history]
 
   storage:
     postgres:

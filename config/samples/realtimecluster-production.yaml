@@ -1,12 +1,7 @@
-# A chat for production: signed tokens, rooms for members, and messages that are kept for a year.
-# Write its secrets to the folder "secrets", and give them to Kubernetes and to your backend:
-#   cp config/samples/realtimecluster-production.yaml cluster.yaml
-#   starling init --database postgres://USER:PASSWORD@HOST:5432/DATABASE
-#   kubectl create secret generic chat-db --from-file=secrets/chat-db
-#   kubectl create secret generic chat-jwt --from-file=secrets/chat-jwt
-#   kubectl create secret generic chat-api --from-file=secrets/chat-api
-# Replace example.com with your domain, and start it:
-#   kubectl apply -f cluster.yaml
+# A chat for production: signed tokens, rooms for members, and messages that are kept.
+# Give Kubernetes the database's URL, replace example.com with your domain, and start it:
+#   kubectl create secret generic chat-db --from-literal=uri='postgres://USER:PASSWORD@HOST:5432/DATABASE'
+#   kubectl apply -f realtimecluster-production.yaml
 # docs/operations.md says what else to do, and docs/configuration.md lists all settings.
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
@@ -19,24 +14,35 @@ spec:
     maxReplicas: 10
     targetConnections: 10000
 
+  # The operator creates this Secret, with the keys that are named below and STARLING_URL. Give it
+  # to your backend with envFrom.
+  generateSecret: chat
+
   auth:
     type: JWT
     jwt:
       keys:
         - name: primary
-          secretRef: {name: chat-jwt, key: key}
+          secretRef: {name: chat, key: TOKEN_SECRET}
     # Keys for the HTTP API and the dashboard.
-    apiKeysSecretRef: {name: chat-api, key: keys}
+    apiKeysSecretRef: {name: chat, key: STARLING_KEY}
     allowedOrigins:
       - https://app.example.com
-    # Without rules, every user can read and write in every channel.
     rules:
       - channels: ["user:{sub}"]
         allow: [join, history]
-      # Your backend adds the members: see docs/rooms.md.
+      # Only a room's members may use it. Your backend adds them: see docs/rooms.md.
       - channels: ["chat:*"]
-        allow: [join, publish, presence, typing, history]
+        allow: [join, presence, history]
         to: {type: Membership}
+      # New members have the role "member". With a role that is not listed here, they can only read.
+      - channels: ["chat:*"]
+        allow: [publish, typing]
+        to: {type: Membership, roles: [member, moderator]}
+      # Moderators can also delete the messages of others.
+      - channels: ["chat:*"]
+        allow: [delete]
+        to: {type: Membership, roles: [moderator]}
 
   storage:
     postgres:
@@ -44,19 +50,18 @@ spec:
   history:
     rules:
       - channels: ["chat:*", "user:*"]
-        keep: 8760h
+        keep: forever
+        quotes: true
 
   # To let your backend approve messages and send e-mails about unread ones, deploy its endpoints,
-  # uncomment checks and webhooks, and create their Secret:
-  #   starling init
-  #   kubectl create secret generic chat-hooks --from-file=secrets/chat-hooks
+  # and uncomment checks and webhooks. Your backend gets WEBHOOK_SECRET when it restarts.
   # checks:
   #   url: https://app.example.com/starling/checks
-  #   secretRef: {name: chat-hooks, key: secret}
+  #   secretRef: {name: chat, key: WEBHOOK_SECRET}
   #   messages: ["chat:*"]
   # webhooks:
   #   - url: https://app.example.com/starling/events
-  #     secretRef: {name: chat-hooks, key: secret}
+  #     secretRef: {name: chat, key: WEBHOOK_SECRET}
   #     events: [messages_unread]
 
   # Per gateway. To limit addresses too, first name your proxies: see docs/limits.md.
@@ -70,12 +75,16 @@ spec:
     perChannel:
       messagesPerSecond: 1000
       messageBurst: 2000
+  capacity:
+    connectionsPerMember: 100
 
   pod:
     resources:
       requests: {cpu: 500m, memory: 1Gi}
       limits: {memory: 1Gi}
 
+  # The Ingress leaves out the HTTP API. Use All if your backend runs outside Kubernetes.
+  expose: Clients
   # Without ingressClassName, the default class serves it.
   ingress:
     host: chat.example.com

@@ -1,4 +1,4 @@
-# Three gateways that anybody may connect to, to try Starling:
+# Public demo: three gateways that anybody may connect to, to try Starling:
 #   starling up -f config/samples/realtimecluster.yaml
 #   kubectl apply -f config/samples/realtimecluster.yaml
 apiVersion: realtime.starling.dev/v1alpha1

@@ -38,6 +38,11 @@ const (
 func anonymous(fields string) string { return `{auth: {type: Anonymous}, ` + fields + `}` }
 func inPod(fields string) string     { return anonymous(`pod: {` + fields + `}`) }
 
+func withBucket(fields string) string {
+	return anonymous(`storage: {postgres: {urlSecretRef: {name: s, key: k}},
+		files: {s3: {endpoint: "https://s3.example", bucket: chat, ` + fields + `}}}`)
+}
+
 func mountAt(path string) string {
 	return inPod(aVolume + `, volumeMounts: [{name: v, mountPath: "` + path + `"}]`)
 }
@@ -81,6 +86,9 @@ func invalidSpecs() map[string]invalidSpec {
 		},
 		"Backend without JWT": {
 			`{auth: {type: Anonymous, ` + ruleFor("Backend") + `}, ` + aChecks + `}`, "require auth.type JWT",
+		},
+		"a history beyond the memory": {
+			anonymous(`capacity: {historyBytes: 1073741824}, history: {rules: [{channels: [a]}]}`), onlyOperator,
 		},
 		"Backend without checks": {`{auth: {` + withJWT + `, ` + ruleFor("Backend") + `}}`, "requires checks.url"},
 		"URL of checks":          {anonymous(`checks: {url: "https://a/%zz", ` + aSecret + `}`), "must be a valid URL"},
@@ -184,6 +192,7 @@ func TestADryRunAcceptsWhatTheOperatorAccepts(t *testing.T) {
 			hook("https://a", `events: [messages_unread, message_edited], unreadAfter: 1m`) + `]`),
 		anonymous(`trustedProxies: [0.0.0.0/0, 255.249.199.99/32, 10.0.0.1/29]`),
 		anonymous(`trustedProxies: ["::/0", "FD00::1/128", "64:ff9b::1.2.3.4/119"]`),
+		withBucket(`podIdentity: true`),
 		mountAt("/etc/ssl"), mountAt("/etc/starling-ca"), mountAt("/etc/starling/../ssl"), mountAt("/processes"),
 		inPod(aVolume + `, sidecars: [{name: a, restartPolicy: Always, ` + container + `}],
 			initContainers: [{name: b, ` + container + `}]`),

@@ -169,7 +169,7 @@ func newManagerWith(compete bool, log logr.Logger) (ctrl.Manager, error) {
 	return mgr, controllers.Setup(mgr, controllers.Options{
 		DefaultImage: "starling:test", Namespace: "starling-system", Fetch: fleet.fetch,
 		PollEvery: 200 * time.Millisecond, DiscoverEvery: 300 * time.Millisecond, SkipNameValidation: true,
-		Allowed: controllers.Allowed{Images: []string{"starling:*"}, Secrets: []string{"nowhere", "chat-*"}},
+		Allowed: controllers.Allowed{Images: []string{"starling:*"}, Secrets: []string{"nowhere", "chat", "chat-*"}},
 	})
 }
 

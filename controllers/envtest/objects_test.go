@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -279,9 +280,10 @@ func TestDeletionWorksWithoutTheOperator(t *testing.T) {
 	require.True(t, apierrors.IsNotFound(err), "%v", err)
 }
 
-func TestTheProductionSampleAppliesAsItIs(t *testing.T) {
+func TestTheProductionSampleApplies(t *testing.T) {
 	text, err := os.ReadFile("../../config/samples/realtimecluster-production.yaml")
 	require.NoError(t, err)
+	text = regexp.MustCompile(`(?m)^ {2}# ([ -]*\w+:.*)$`).ReplaceAll(text, []byte("  $1")) // with checks and webhooks
 	cluster := &v1alpha1.RealtimeCluster{}
 	require.NoError(t, yaml.UnmarshalStrict(text, cluster))
 	cluster.Namespace = namespace(t)
@@ -296,9 +298,13 @@ func TestTheProductionSampleAppliesAsItIs(t *testing.T) {
 	require.EqualValues(t, 3, *d.Spec.Replicas)
 	pod, err := yaml.Marshal(d.Spec.Template)
 	require.NoError(t, err)
-	for _, part := range []string{"chat-db", "chat-jwt", "chat-api", "8760h"} {
+	for _, part := range []string{"chat-db", "TOKEN_SECRET", "STARLING_KEY", "forever"} {
 		require.Contains(t, string(pod), part)
 	}
+	require.Equal(t, "/ws", ingress.Spec.Rules[0].HTTP.Paths[0].Path)
+	var keys corev1.Secret
+	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(cluster), &keys))
+	require.Len(t, keys.Data, 4, "three keys and the address")
 }
 
 func TestRemovingIngressAndNetworkPolicy(t *testing.T) {

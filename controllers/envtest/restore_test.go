@@ -5,11 +5,9 @@ package envtest
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -64,31 +62,4 @@ func TestARestoredNamespaceIsManagedAgain(t *testing.T) {
 		}
 		return nil
 	})
-}
-
-// Deployments of ba286212 name their namespace.
-func TestACopyStopsTheGatewaysThatJoinTheOriginal(t *testing.T) {
-	original := create(t, namespace(t), "chat", minimal)
-	saved, ns := awaitOwned(t, original.Namespace, "chat"), namespace(t)
-	template := &saved[len(saved)-1].(*appsv1.Deployment).Spec.Template
-	for i, arg := range template.Spec.Containers[0].Args {
-		template.Spec.Containers[0].Args[i] = strings.Replace(arg, "$(POD_NAMESPACE)", original.Namespace, 1)
-	}
-	restore(t, ns, saved)
-	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
-	pod.Namespace, pod.Name = ns, "copied"
-	require.NoError(t, api.Create(t.Context(), pod))
-	cluster := create(t, ns, "chat", minimal)
-	awaitReplicas := func(want int32) {
-		await(t, func() error {
-			if n := *deployment(t, cluster).Spec.Replicas; n != want {
-				return fmt.Errorf("%d replicas, want %d", n, want)
-			}
-			return nil
-		})
-	}
-	awaitReplicas(0)
-	require.NotContains(t, fmt.Sprint(deployment(t, cluster).Spec.Template.Spec.Containers[0].Args), original.Namespace)
-	require.NoError(t, api.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
-	awaitReplicas(2)
 }

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 )
 
 func TestSchemaRejects(t *testing.T) {
@@ -100,6 +100,10 @@ func TestSchemaRejects(t *testing.T) {
 		"memberships without a database": {
 			`{auth: {type: Anonymous, rules: [{channels: [a], allow: [join], to: {type: Membership}}]}}`,
 			"type Membership requires storage.postgres",
+		},
+		"a bucket with half a key": {withBucket(`accessKeyIDSecretRef: {name: s, key: k}`), "or podIdentity: true"},
+		"a bucket with both kinds of credentials": {
+			withBucket(`podIdentity: true, accessKeyIDSecretRef: {name: s, key: k}`), "or podIdentity: true",
 		},
 		"log level":    {with(`observability: {logLevel: debug}`), `supported values: "Debug", "Info", "Warn", "Error"`},
 		"ingress host": {with(`ingress: {host: "Chat.example"}`), "spec.ingress.host"},

@@ -319,7 +319,7 @@ func requireTable(t *testing.T, cluster *v1alpha1.RealtimeCluster) {
 		lines = append(lines, fmt.Sprintf("%s(%d)=%v", column.Name, column.Priority, cell))
 	}
 	require.Equal(t, "Name(0)=chat Ready(0)=True Rolled-Out(0)=True Replicas(0)=2 Connections(0)=8 Members(0)=4 "+
-		"Mesh(0)=True Degraded(0)=False Reason(0)=AsExpected Age(0)=age Checked(0)=age Version(1)=v1 "+
+		"Mesh(0)=True Degraded(0)=False Reason(0)=AsExpected Address(0)=<nil> Age(0)=age Checked(0)=age Version(1)=v1 "+
 		"Image(1)=starling:test",
 		strings.Join(lines, " "))
 }

@@ -25,7 +25,7 @@ type Dependency struct {
 	FailingSeconds float64 `json:"failingSeconds"`
 	// Unsure is set if the evidence is weak or old, as when only a probe has failed.
 	Unsure bool `json:"unsure"`
-	// Evidence is [Unsettled], [Tested] or empty. Gateways of 86969ebb don't tell.
+	// Evidence is [Unsettled], [Tested] or empty.
 	Evidence string `json:"evidence"`
 }
 

@@ -31,7 +31,7 @@ func mesh(pods ...string) []Observation {
 				r.Peers = append(r.Peers, Peer{Node: other, Boot: "boot-" + other, State: "live", LinkedIn: true, LinkedOut: true})
 			}
 		}
-		all = append(all, Observation{Target: Target{Pod: pod, Address: "10.0.0.1"}, Reading: r})
+		all = append(all, Observation{Pod: pod, Address: "10.0.0.1", Reading: r})
 	}
 	return all
 }
@@ -80,7 +80,7 @@ func TestCheckMesh(t *testing.T) {
 			MeshStatus{metav1.ConditionUnknown, ReasonUnreachable, "no response on the admin port from b"},
 		},
 		"no response at all": {
-			func([]Observation) []Observation { return []Observation{{Target: Target{Pod: "a"}}} },
+			func([]Observation) []Observation { return []Observation{{Pod: "a"}} },
 			MeshStatus{metav1.ConditionUnknown, ReasonUnreachable, "no response on the admin port from a"},
 		},
 		"no response while terminating": {
@@ -380,7 +380,7 @@ func TestFetch(t *testing.T) {
 		Refusals:     []Refusal{{Address: "c:1", Error: "bad key"}},
 		Dependencies: []Dependency{{Name: "storage.postgres", FailingSeconds: 1.5, Error: "full"}},
 	}
-	want.Stored.Archive = &Archive{Losses: Losses{Resets: 11}}
+	want.Stored.Archive = &Archive{Resets: 11}
 	require.Equal(t, want, reading)
 
 	for _, code = range []int{http.StatusNotFound, http.StatusFound} {

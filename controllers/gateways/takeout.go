@@ -14,8 +14,8 @@ import (
 // nobody would notice that it has become the last one.
 const TakeOutLease = 2 * time.Minute
 
-// The reasons of the operator's drains, which tell them from those of users. The operator of
-// 86969ebb only knows the first.
+// The reasons of the operator's drains, which tell them from those of users. Gateways store them,
+// so the next operator must know them, too.
 const (
 	OutHeld   = "its rollout is held"
 	OutFaulty = "it cannot serve"

@@ -1,5 +1,6 @@
-// Package hold decides whether to hold a cluster's rollout, and which gateways must leave the
-// Service. [Decide] does that from an [Observation], and changes nothing.
+// Package hold decides whether to hold a cluster's rollout, which gateways must leave the
+// Service, and which ones the disruption budget counts. [Decide] does that from an [Observation],
+// and changes nothing.
 //
 // A hold is stored in the Deployment, so that it outlasts restarts of the operator and of the
 // gateway that has failed: one annotation names the held template, and another has the causes. The

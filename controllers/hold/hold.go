@@ -34,8 +34,8 @@ type Gateway struct {
 	// HasSettings is set if it has the wanted image and settings, and IsNew if it also has the rest of
 	// the wanted template.
 	HasSettings, IsNew bool
-	// IsReady is the pod's condition.
-	IsReady             bool
+	// IsReady is the pod's condition. IsCounted is set if it was in [Decision.Counted] before.
+	IsReady, IsCounted  bool
 	Created, ReadySince time.Time
 	AllowedOrigins      []string
 	// Reading is nil if it does not respond.
@@ -61,6 +61,8 @@ type Decision struct {
 	Held []string
 	// Out has the gateways that must have no clients, with the reason for their drain.
 	Out map[string]string
+	// Counted names the gateways that the disruption budget may count on.
+	Counted []string
 }
 
 // Decide returns the decision for a cluster.
@@ -75,7 +77,7 @@ func Decide(o *Observation) (d Decision) {
 		r = record{}
 	}
 	d.Causes, d.TriesTemplate, d.BlocksGrowth = r.String(), o.triesTemplate(r), o.blocksGrowth(r, d.Holds)
-	d.Out = o.unfit(r)
+	d.Out, d.Counted = o.unfit(r), o.counted(r, d.Holds)
 	for _, g := range o.Gateways {
 		hurts := !g.isAbsent() && d.Out[g.Name] == "" && slices.ContainsFunc(g.Reading.Dependencies, StopsClients)
 		if r.holds(g) && !hurts || d.Out[g.Name] != "" && o.isAbandoned(g) {

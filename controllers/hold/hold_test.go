@@ -168,7 +168,6 @@ func TestStates(t *testing.T) {
 		"a faulty old one excuses nothing":  {"holds blocks a c", []change{rolling, fails("ac", "db", 600)}},
 
 		"held, and out":          {"holds blocks c", []change{rolling, held("wanted", forDB), fails("c", "db", 9), out("c")}},
-		"held by 86969ebb":       {"holds blocks c", []change{rolling, held("wanted", forDB), fails("c", "db", 9), drained("c", "its rollout is held")}},
 		"held, then an outage":   {"holds blocks c", []change{rolling, held("wanted", forDB), fails("abc", "db", 9), out("c")}},
 		"held, after an outage":  {"holds blocks c", []change{rolling, held("wanted", forDB), fails("c", "db", 9), out("c"), recovered("ab", "db")}},
 		"held, and repaired":     {"blocks", []change{rolling, held("wanted", forDB)}},
@@ -233,8 +232,8 @@ func TestStates(t *testing.T) {
 	}
 }
 
-// After a rollback, that operator must renew the drain.
-func TestAHeldGatewayHasTheReasonThat86969ebbKnows(t *testing.T) {
+// After an upgrade or a rollback, the other operator must renew the drains.
+func TestTheReasonsOfDrainsStayTheSame(t *testing.T) {
 	d := hold.Decide(observe(rolling, fails("ac", "db", 600)))
-	require.Equal(t, map[string]string{"a": gateways.OutFaulty, "c": "its rollout is held"}, d.Out)
+	require.Equal(t, map[string]string{"a": "it cannot serve", "c": "its rollout is held"}, d.Out)
 }

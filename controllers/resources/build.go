@@ -53,9 +53,8 @@ type Input struct {
 	TryTemplate bool
 	// HeldFor is the value of [AnnotationHeldFor] during a hold. Optional.
 	HeldFor string
-	// Portable makes gateways join the mesh of the namespace that they run in, instead of naming the
-	// cluster's: see [CanBePortable].
-	Portable bool
+	// HasWorking is set if a pod has [LabelWorking]. Otherwise, the budget counts all pods.
+	HasWorking bool
 	// OldMeshKeys is the result of [OldMeshKeys].
 	OldMeshKeys []settings.SecretKeyReference
 }
@@ -85,7 +84,7 @@ func Build(in Input) ([]Desired, error) {
 	if _, err := in.Cluster.Spec.Complete(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSpec, err)
 	}
-	if err := checkPod(&in.Cluster.Spec.Pod); err != nil {
+	if err := cmp.Or(checkPod(&in.Cluster.Spec.Pod), checkMemory(&in.Cluster.Spec)); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSpec, err)
 	}
 	b := newBuilder(in)

@@ -18,7 +18,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
 )
 
 var update = flag.Bool("update", false, "update the golden files")
@@ -106,13 +106,7 @@ func TestSettingsAreNotExpanded(t *testing.T) {
 func TestDatabaseURLIsMounted(t *testing.T) {
 	text := render(t, input(t, `{auth: {type: Anonymous}, storage: {postgres: {urlSecretRef: {name: chat-db-app, key: uri}}}}`))
 	require.Contains(t, text, "--secrets=/etc/starling/secrets\n")
-	require.Contains(t, text, `
-          - secret:
-              items:
-              - key: uri
-                path: chat-db-app/uri
-              name: chat-db-app
-`)
+	require.Contains(t, text, "mountPath: /etc/starling/secrets/chat-db-app\n")
 	require.Contains(t, text, "policyTypes:\n  - Ingress\n")
 	require.NotContains(t, text, "Egress")
 }
@@ -124,17 +118,39 @@ func TestTheIngressLetsFilesThrough(t *testing.T) {
 		history: {rules: [{channels: [a], keep: 1d, files: %t}]}}`
 	const limit = "nginx.ingress.kubernetes.io/proxy-body-size: "
 	text := render(t, input(t, fmt.Sprintf(spec, "", true)))
-	for _, want := range []string{limit + `"25000000"`, "path: s3/id\n", "path: s3/secret\n"} {
+	for _, want := range []string{limit + `"25000000"`, "path: id\n", "path: secret\n"} {
 		require.Contains(t, text, want)
 	}
 	require.Contains(t, render(t, input(t, fmt.Sprintf(spec, limit+"1g", true))), limit+"1g")
 	require.NotContains(t, render(t, input(t, fmt.Sprintf(spec, "", false))), limit)
 }
 
+func TestTheIngressLogsNoCredentialsUnlessAsked(t *testing.T) {
+	const spec, log = `{auth: {type: Anonymous}, ingress: {host: a, annotations: {%s}}}`,
+		"nginx.ingress.kubernetes.io/enable-access-log: "
+	require.Contains(t, render(t, input(t, fmt.Sprintf(spec, ""))), log+`"false"`)
+	require.Contains(t, render(t, input(t, fmt.Sprintf(spec, log+`"true"`))), log+`"true"`)
+}
+
+// The Secret of an authority often has its private key, too.
+func TestOnlyKeysThatGrantAccessCanVanish(t *testing.T) {
+	pod := Pod(input(t, `{caSecretRef: {name: ca, key: ca.crt}, auth: {type: Anonymous, apiKeysSecretRef: {name: api, key: a}}}`))
+	var got []string
+	for _, volume := range pod.Spec.Volumes[1:] {
+		for _, source := range volume.Projected.Sources {
+			if s := source.Secret; s != nil {
+				got = append(got, fmt.Sprint(s.Name, " keys:", len(s.Items), " optional:", s.Optional != nil))
+			}
+		}
+	}
+	require.ElementsMatch(t,
+		[]string{"ca keys:1 optional:false", "api keys:0 optional:false", "api keys:1 optional:true"}, got)
+}
+
 func TestSharedSecretIsMountedOnce(t *testing.T) {
 	text := render(t, input(t, `{auth: {type: JWT, jwt: {keys: [
 		{name: a, secretRef: {name: s, key: k}}, {name: b, secretRef: {name: s, key: k}}]}}}`))
-	require.Equal(t, 1, strings.Count(text, "path: s/k\n"))
+	require.Equal(t, 1, strings.Count(text, "path: k\n"))
 }
 
 func TestHeldRolloutNamesItsTemplate(t *testing.T) {
@@ -313,4 +329,39 @@ func TestDurationsAreComparedByMeaning(t *testing.T) {
 	}
 	require.Equal(t, hash("5m"), hash("5m0s"))
 	require.NotEqual(t, hash("5m"), hash("5m1s"))
+}
+
+func TestTheHistoryFitsIntoTheMemory(t *testing.T) {
+	cluster := func(limit, capacity, rule string) Input {
+		return input(t, fmt.Sprintf(`{auth: {type: Anonymous}, pod: {resources: {limits: {%s}}}, capacity: {%s},
+			history: {rules: [{channels: [a], %s}]}}`, limit, capacity, rule))
+	}
+	require.Contains(t, render(t, cluster("memory: 64Mi", "", "")), `"historyBytes":16777216`)
+	require.Contains(t, render(t, cluster("memory: 64Mi", "", "bytes: 20000000")), `"historyBytes":20000000`)
+	require.NotContains(t, render(t, cluster("memory: 256Mi", "", "")), "historyBytes")
+	require.NotContains(t, render(t, cluster("", "", "")), "historyBytes")
+	require.Contains(t, render(t, cluster("memory: 120Mi", "historyBytes: 67108864", "")), `"historyBytes":67108864`)
+	_, err := Build(cluster("memory: 64Mi", "historyBytes: 67108864", ""))
+	require.ErrorIs(t, err, ErrSpec)
+	require.ErrorContains(t, err, "historyBytes: 67108864 does not fit into spec.pod.resources.limits.memory (67108864): "+
+		"raise the limit to at least 120Mi, or lower historyBytes to at most 27962026")
+}
+
+func TestPodsLeaveAFailedNodeUnlessTheyTolerateIt(t *testing.T) {
+	for tolerations, want := range map[string][]string{
+		``:                   {"node.kubernetes.io/not-ready 30", "node.kubernetes.io/unreachable 30"},
+		`{operator: Exists}`: nil,
+		`{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 600}`: {
+			"node.kubernetes.io/unreachable 600", "node.kubernetes.io/not-ready 30",
+		},
+		`{operator: Exists, effect: NoSchedule}`: {"node.kubernetes.io/not-ready 30", "node.kubernetes.io/unreachable 30"},
+	} {
+		var got []string
+		for _, own := range Pod(input(t, `{auth: {type: Anonymous}, pod: {tolerations: [`+tolerations+`]}}`)).Spec.Tolerations {
+			if own.TolerationSeconds != nil {
+				got = append(got, fmt.Sprint(own.Key, " ", *own.TolerationSeconds))
+			}
+		}
+		require.Equal(t, want, got, tolerations)
+	}
 }

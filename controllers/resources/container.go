@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"github.com/starling-realtime/starling/api/v1alpha1"
 )
 
 const (
@@ -28,6 +30,9 @@ const (
 
 	nodeVariable     = "KUBERNETES_NODE_NAME"
 	settingsVariable = "STARLING_SPEC"
+	// namespaceVariable lets a Deployment be copied to another namespace without joining the
+	// original's mesh, or passing as the owner of its schema.
+	namespaceVariable = "POD_NAMESPACE"
 )
 
 // args returns the gateway's flags. What differs between the pods of a cluster is in their
@@ -55,11 +60,12 @@ func (b *builder) args(namespace string) []string {
 
 // settings returns what the user has set, as JSON. Omitted fields have the defaults of the
 // gateway's own release, except for drain, because the pods' termination grace period depends on
-// it.
+// it, and a history that has to fit into the pods' memory.
 func (b *builder) settings() string {
 	own := b.spec.Settings
 	complete, _ := own.Complete() // see [Build]
 	own.Drain = complete.Drain
+	b.fitHistory(&own)
 	return toJSON(own.SimpleDurations())
 }
 
@@ -75,16 +81,14 @@ func hash(args ...string) string {
 }
 
 func (b *builder) container() *corev1ac.ContainerApplyConfiguration {
-	resources, namespace := b.resources(), b.cluster.Namespace
-	if b.in.Portable {
-		namespace = "$(" + namespaceVariable + ")"
-	}
+	resources := resourcesOf(b.spec)
 	c := corev1ac.Container().WithName(gatewayContainer).WithImage(b.in.Image()).
-		WithCommand(Program).WithArgs(b.args(namespace)...).
+		WithCommand(Program).WithArgs(b.args("$("+namespaceVariable+")")...).
 		// Kubernetes replaces $(NAME) in values.
 		WithEnv(corev1ac.EnvVar().WithName(settingsVariable).WithValue(strings.ReplaceAll(b.settings(), "$", "$$"))).
 		WithEnv(environment(resources)...).
 		WithEnv(b.tracingEnvironment()...).
+		WithEnv(fromField(namespaceVariable, "metadata.namespace")).
 		WithResources(convert[corev1ac.ResourceRequirementsApplyConfiguration](resources)).
 		WithPorts(
 			corev1ac.ContainerPort().WithName("client").WithContainerPort(ClientPort).WithProtocol(corev1.ProtocolTCP),
@@ -97,17 +101,15 @@ func (b *builder) container() *corev1ac.ContainerApplyConfiguration {
 		WithTerminationMessagePolicy(corev1.TerminationMessageFallbackToLogsOnError).
 		WithSecurityContext(b.gatewaySecurityContext()).
 		WithVolumeMounts(corev1ac.VolumeMount().WithName(meshKeyVolume).WithMountPath(meshKeyFolder).WithReadOnly(true))
-	if b.in.Portable {
-		c.WithEnv(fromField(namespaceVariable, "metadata.namespace"))
-	}
-	if prefix := b.pathPrefix(); prefix != "" { // as a flag, it would crash gateways of earlier releases
+	if prefix := b.pathPrefix(); prefix != "" {
 		c.WithEnv(corev1ac.EnvVar().WithName("STARLING_PATH_PREFIX").WithValue(prefix))
 	}
 	if b.spec.Pod.ImagePullPolicy != "" {
 		c.WithImagePullPolicy(corev1.PullPolicy(b.spec.Pod.ImagePullPolicy))
 	}
-	if len(b.spec.SecretRefs()) > 0 {
-		c.WithVolumeMounts(corev1ac.VolumeMount().WithName(secretsVolume).WithMountPath(secretsFolder).WithReadOnly(true))
+	for _, name := range b.secretNames() {
+		c.WithVolumeMounts(corev1ac.VolumeMount().WithName(secretVolumeName(name)).WithMountPath(secretsFolder + "/" + name).
+			WithReadOnly(true))
 	}
 	if len(b.in.OldMeshKeys) > 0 {
 		c.WithVolumeMounts(corev1ac.VolumeMount().WithName(oldMeshKeysVolume).WithMountPath(oldMeshKeysFolder).
@@ -155,9 +157,9 @@ func fromField(name, path string) *corev1ac.EnvVarApplyConfiguration {
 		WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath(path)))
 }
 
-func (b *builder) resources() *corev1.ResourceRequirements {
-	if b.spec.Pod.Resources != nil {
-		return b.spec.Pod.Resources
+func resourcesOf(spec *v1alpha1.RealtimeClusterSpec) *corev1.ResourceRequirements {
+	if spec.Pod.Resources != nil {
+		return spec.Pod.Resources
 	}
 	return &corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{

@@ -9,7 +9,6 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 
-	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
 )
 
@@ -88,20 +87,10 @@ func (b *builder) volumes() []*corev1ac.VolumeApplyConfiguration {
 	if len(b.in.OldMeshKeys) > 0 {
 		volumes = append(volumes, b.oldMeshKeysVolume())
 	}
-	refs := b.spec.SecretRefs()
-	if len(refs) == 0 {
-		return volumes
+	for _, name := range b.secretNames() {
+		volumes = append(volumes, b.secretVolume(name))
 	}
-	secrets, seen := corev1ac.ProjectedVolumeSource().WithDefaultMode(readable), map[settings.SecretKeyReference]bool{}
-	for _, ref := range refs {
-		if seen[ref.SecretKeyReference] {
-			continue
-		}
-		seen[ref.SecretKeyReference] = true
-		secrets.WithSources(corev1ac.VolumeProjection().WithSecret(corev1ac.SecretProjection().WithName(ref.Name).
-			WithItems(corev1ac.KeyToPath().WithKey(ref.Key).WithPath(ref.Name + "/" + ref.Key))))
-	}
-	return append(volumes, corev1ac.Volume().WithName(secretsVolume).WithProjected(secrets))
+	return volumes
 }
 
 // readable allows all users to read, because the image determines the user.

@@ -53,11 +53,6 @@ func MeshKeyOf(pod *corev1.Pod) settings.SecretKeyReference {
 	return cmp.Or(mountedKeys(&pod.Spec, meshKeyVolume)...)
 }
 
-// SecretsOf returns the Secrets with the mesh keys and the settings' secrets of a gateway's pod.
-func SecretsOf(pod *corev1.Pod) []settings.SecretKeyReference {
-	return slices.Concat(mountedKeys(&pod.Spec, meshKeyVolume), mountedKeys(&pod.Spec, secretsVolume))
-}
-
 // mountedKeys returns the Secrets in one of the operator's volumes.
 func mountedKeys(pod *corev1.PodSpec, volume string) (refs []settings.SecretKeyReference) {
 	for i := range pod.Volumes {
@@ -72,8 +67,11 @@ func mountedKeys(pod *corev1.PodSpec, volume string) (refs []settings.SecretKeyR
 			continue
 		}
 		for _, source := range v.Projected.Sources {
-			if source.Secret != nil && len(source.Secret.Items) == 1 {
-				refs = append(refs, settings.SecretKeyReference{Name: source.Secret.Name, Key: source.Secret.Items[0].Key})
+			if source.Secret == nil {
+				continue
+			}
+			for _, item := range source.Secret.Items {
+				refs = append(refs, settings.SecretKeyReference{Name: source.Secret.Name, Key: item.Key})
 			}
 		}
 	}

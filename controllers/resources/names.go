@@ -15,6 +15,8 @@ const (
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	// ManagedBy is the value of [LabelManagedBy].
 	ManagedBy = "starling-operator"
+	// LabelWorking is "true" on the pods that the disruption budget counts.
+	LabelWorking = "realtime.starling.dev/working"
 	// AnnotationConfigHash is a short hash of a gateway's flags and settings.
 	AnnotationConfigHash = "realtime.starling.dev/config-hash"
 

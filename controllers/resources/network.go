@@ -1,7 +1,6 @@
 package resources
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,10 +79,17 @@ func (b *builder) ingress() *networkingv1ac.IngressApplyConfiguration {
 	}
 	backend := networkingv1ac.IngressBackend().WithService(networkingv1ac.IngressServiceBackend().
 		WithName(b.name()).WithPort(networkingv1ac.ServiceBackendPort().WithName("client")))
-	spec := networkingv1ac.IngressSpec().WithRules(networkingv1ac.IngressRule().
-		WithHost(string(i.Host)).
-		WithHTTP(networkingv1ac.HTTPIngressRuleValue().WithPaths(networkingv1ac.HTTPIngressPath().
-			WithPath(cmp.Or(b.pathPrefix(), "/")).WithPathType(networkingv1.PathTypePrefix).WithBackend(backend))))
+	paths := networkingv1ac.HTTPIngressRuleValue()
+	for _, p := range b.publicPaths(b.pathPrefix()) {
+		kind := networkingv1.PathTypeExact
+		if p.isPrefix {
+			kind = networkingv1.PathTypePrefix
+		} else if strings.HasSuffix(p.path, ".js") { // with the other types, ingress-nginx can refuse a dot
+			kind = networkingv1.PathTypeImplementationSpecific
+		}
+		paths.WithPaths(networkingv1ac.HTTPIngressPath().WithPath(p.path).WithPathType(kind).WithBackend(backend))
+	}
+	spec := networkingv1ac.IngressSpec().WithRules(networkingv1ac.IngressRule().WithHost(string(i.Host)).WithHTTP(paths))
 	if i.IngressClassName != "" {
 		spec.WithIngressClassName(i.IngressClassName)
 	}
@@ -92,7 +98,14 @@ func (b *builder) ingress() *networkingv1ac.IngressApplyConfiguration {
 	}
 	return networkingv1ac.Ingress(b.name(), b.cluster.Namespace).
 		WithLabels(b.labels()).WithOwnerReferences(b.owner()).
-		WithAnnotations(b.fileAnnotations()).WithAnnotations(plain(i.Annotations)).WithSpec(spec)
+		WithAnnotations(withoutAccessLog()).WithAnnotations(b.fileAnnotations()).
+		WithAnnotations(plain(i.Annotations)).WithSpec(spec)
+}
+
+// withoutAccessLog turns off the access log of ingress-nginx, which is on by default. The address
+// of a file has a credential in its query, and so can that of a connection.
+func withoutAccessLog() map[string]string {
+	return map[string]string{"nginx.ingress.kubernetes.io/enable-access-log": "false"}
 }
 
 // fileAnnotations let ingress-nginx stream files. By default, it refuses bodies over 1 MB.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -16,7 +17,7 @@ func (b *builder) place(spec *corev1ac.PodSpecApplyConfiguration) {
 	if affinity := b.affinity(); affinity != nil {
 		spec.WithAffinity(convert[corev1ac.AffinityApplyConfiguration](affinity))
 	}
-	for _, toleration := range b.spec.Pod.Tolerations {
+	for _, toleration := range b.tolerations() {
 		spec.WithTolerations(convert[corev1ac.TolerationApplyConfiguration](toleration))
 	}
 	for _, constraint := range b.spread() {
@@ -25,6 +26,27 @@ func (b *builder) place(spec *corev1ac.PodSpecApplyConfiguration) {
 		}
 		spec.WithTopologySpreadConstraints(convert[corev1ac.TopologySpreadConstraintApplyConfiguration](constraint))
 	}
+}
+
+// failedNodeSeconds is how long a pod stays on a failed node, instead of Kubernetes' five minutes.
+// A gateway has no disk to wait for.
+const failedNodeSeconds = 30
+
+// tolerations returns the user's, and one for each taint of a failed node that those don't cover.
+func (b *builder) tolerations() []corev1.Toleration {
+	all := slices.Clone(b.spec.Pod.Tolerations)
+	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
+		covers := func(t corev1.Toleration) bool {
+			return (t.Key == taint || t.Key == "") && (t.Effect == corev1.TaintEffectNoExecute || t.Effect == "")
+		}
+		if !slices.ContainsFunc(all, covers) {
+			all = append(all, corev1.Toleration{
+				Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
+				TolerationSeconds: new(int64(failedNodeSeconds)),
+			})
+		}
+	}
+	return all
 }
 
 // byRevision counts only pods of the same revision, so that a rollout ends as evenly spread as it

@@ -21,7 +21,7 @@ func Pod(in Input) *corev1.PodTemplateSpec {
 }
 
 // additions returns what can change how a gateway works, besides its flags and settings. It returns
-// nothing if none of it is set, so that the hash of such pods is that of earlier releases.
+// nothing if none of it is set, because another hash would replace the gateways.
 func (b *builder) additions() []string {
 	p := &b.spec.Pod
 	text := toJSON(v1alpha1.PodSpec{

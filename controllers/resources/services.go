@@ -61,12 +61,17 @@ func (b *builder) clientService() *corev1ac.ServiceApplyConfiguration {
 }
 
 // disruptionBudget allows evictions of one gateway at a time. Gateways that are not ready can be
-// evicted while enough others are.
+// evicted while enough others are. Being ready does not show that a gateway can use its database,
+// so only those with [LabelWorking] count.
 func (b *builder) disruptionBudget() *policyv1ac.PodDisruptionBudgetApplyConfiguration {
+	selector := b.selector()
+	if b.in.HasWorking {
+		selector[LabelWorking] = "true"
+	}
 	return policyv1ac.PodDisruptionBudget(b.name(), b.cluster.Namespace).
 		WithLabels(b.labels()).WithOwnerReferences(b.owner()).
 		WithSpec(policyv1ac.PodDisruptionBudgetSpec().
 			WithMaxUnavailable(intstr.FromInt32(1)).
 			WithUnhealthyPodEvictionPolicy(policyv1.IfHealthyBudget).
-			WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())))
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(selector)))
 }

@@ -53,10 +53,18 @@ func (b *builder) httpRoute() *Unstructured {
 		}
 		parents = append(parents, ref)
 	}
+	var matches []any // at most eight, which is the limit before version 1.2 of the Gateway API
+	for _, p := range b.publicPaths("") {
+		kind := "Exact"
+		if p.isPrefix {
+			kind = "PathPrefix"
+		}
+		matches = append(matches, map[string]any{"path": map[string]any{"type": kind, "value": p.path}})
+	}
 	spec := map[string]any{
 		"parentRefs": parents,
 		"rules": []any{map[string]any{
-			"matches": []any{map[string]any{"path": map[string]any{"type": "PathPrefix", "value": "/"}}},
+			"matches": matches,
 			"backendRefs": []any{map[string]any{
 				"group": "", "kind": "Service", "name": b.name(), "port": int64(*b.spec.Service.Port), "weight": int64(1),
 			}},

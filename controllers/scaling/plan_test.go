@@ -110,3 +110,14 @@ func TestVictim(t *testing.T) {
 		order = order[1:]
 	}
 }
+
+func TestScalingDownKeepsGatewaysSpread(t *testing.T) {
+	on := func(name, node, zone string, connections int) Gateway {
+		return with(serving(name, connections), func(g *Gateway) { g.Node, g.Zone = node, zone })
+	}
+	live := []Gateway{on("a", "1", "x", 1), on("b", "1", "x", 2), on("c", "2", "x", 8), on("d", "2", "x", 9), on("e", "3", "y", 0)}
+	for _, want := range []string{"a", "c", "b", "e"} {
+		require.Equal(t, want, Plan(state(1, int32(len(live)), live...)).Victim)
+		live = slices.DeleteFunc(live, func(g Gateway) bool { return g.Name == want })
+	}
+}

@@ -18,6 +18,8 @@ type Gateway struct {
 	Outdated bool
 	// Revision identifies the ReplicaSet of the pod.
 	Revision string
+	// Node and Zone are empty if unknown.
+	Node, Zone string
 	// Connections is negative if unknown.
 	Connections int
 	// Marked pods are the first that a ReplicaSet removes among equally ready ones.
@@ -127,11 +129,19 @@ func removeOne(current int32, live []Gateway) Step {
 	return step
 }
 
-// victim returns the gateway that is cheapest to remove. A marked one stays the victim when only
-// the connections differ, so that the mark does not move with every client.
+// victim returns the gateway that is cheapest to remove, from the fullest node and zone. A marked
+// one stays the victim when only the connections differ, so that the mark does not move with every
+// client.
 func victim(live []Gateway) Gateway {
+	onNode, inZone := map[string]int{}, map[string]int{}
+	for _, g := range live {
+		onNode[g.Node]++
+		inZone[g.Zone]++
+	}
+	// Nodes come first: a gateway that shares its node is never the last of its zone.
 	return slices.MinFunc(live, func(a, b Gateway) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), first(a.Marked, b.Marked),
+		return cmp.Or(cmp.Compare(rank(a), rank(b)),
+			cmp.Compare(onNode[b.Node], onNode[a.Node]), cmp.Compare(inZone[b.Zone], inZone[a.Zone]), first(a.Marked, b.Marked),
 			cmp.Compare(known(a.Connections), known(b.Connections)), cmp.Compare(a.Name, b.Name))
 	})
 }

@@ -123,9 +123,9 @@ func (s *simulation) control() {
 	}
 	for n := len(live); n < limit; n++ {
 		s.created++
-		s.pods = append(s.pods, &simPod{Gateway: Gateway{
-			Name: fmt.Sprintf("g%03d", s.created), Revision: fmt.Sprint(s.template), Unschedulable: s.rnd.IntN(4) == 0,
-		}, template: s.template})
+		s.pods = append(s.pods, &simPod{
+			Name: fmt.Sprintf("g%03d", s.created), Revision: fmt.Sprint(s.template), Unschedulable: s.rnd.IntN(4) == 0, template: s.template,
+		})
 	}
 	if n := len(live) - limit; n > 0 {
 		slices.SortFunc(live, func(a, b *simPod) int { return s.surplus(a) - s.surplus(b) })

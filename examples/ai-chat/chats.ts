@@ -10,7 +10,12 @@ export interface Entry {
   title: string;
 }
 
-export const channelOf = (user: string, id: string) => `ai:${user}:${id}`;
+export function channelOf(user: string, id: string): string {
+  // The user "a" may read ai:a:*, which would include the chats of "a:b".
+  if (user.includes(":")) throw new Error('user ids must not contain ":": replace it, such as with "."');
+  return `ai:${user}:${id}`;
+}
+
 const listOf = (user: string) => `chats:${user}`;
 
 /**

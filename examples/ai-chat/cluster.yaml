@@ -18,8 +18,11 @@ spec:
       - {channels: ["chats:{sub}"], allow: [join, history]}
   # For answers over 64 KiB.
   capacity: {messageBytes: 524288, sendQueueBytes: 2097152}
+  storage:
+    postgres:
+      urlSecretRef: {name: ai-chat, key: DATABASE_URL}
   history:
     rules:
-      - {channels: ["ai:*", "chats:*"], messages: 1000, seconds: 86400, bytes: 4194304}
+      - {channels: ["ai:*", "chats:*"], keep: forever, bytes: 4194304}
   observability:
     logLevel: Warn

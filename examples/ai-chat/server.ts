@@ -44,6 +44,7 @@ app.post("/api/chat", async (req, res) => {
   const { data } = Ask.safeParse(req.body);
   if (!data) return res.status(400).send("The request must have id, messages and turn.");
   const { id, turn } = data;
+  const channel = channelOf(user, id);
   // Do what can fail first: a writer that nobody ends stays open.
   const isQuestion = turn.message.role === "user";
   const asked = isQuestion ? data.messages.with(-1, turn.message) : data.messages; // the question that is stored
@@ -56,7 +57,7 @@ app.post("/api/chat", async (req, res) => {
   if (isQuestion) await listChat(user, id, firstText, turn.after === null);
 
   const opening = { type: "turn", from: user, payload: turn };
-  const answer = await backend.open(channelOf(user, id), opening, { idempotencyKey: turn.key });
+  const answer = await backend.open(channel, opening, { idempotencyKey: turn.key });
   const { stream } = streamText({
     model, messages, tools, stopWhen: isStepCount(5), abortSignal: answer.signal,
     toolApproval: { sendEmail: "user-approval" }, experimental_toolApprovalSecret: env.SECRET,

@@ -1,15 +1,18 @@
-// Builds the page, and starts three gateways and the backend. Ctrl-C stops them.
+// Builds the page, and starts a database, three gateways and the backend. Ctrl-C stops them.
 //
 //   AI_GATEWAY_API_KEY=…      use a real model
+//   DATA=/path/folder         where the chats and the keys are kept (default: data)
 //   HOST=192.168.1.2          serve other devices, such as a phone
 //   STARLING=/path/starling   the program that runs the gateways
 
 import { execFileSync, spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseEnv } from "node:util";
+import { startDatabase } from "@starling/cli/database";
 import { buildSync } from "esbuild";
 
-const { HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
+const { DATA = "data", HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
 
 buildSync({
   entryPoints: ["src/index.html", "src/style.css", "src/main.tsx"], outdir: "dist", loader: { ".html": "copy" },
@@ -18,9 +21,14 @@ buildSync({
   alias: { ai: "ai", react: "react" },
 });
 
-// Chats only last as long as the gateways, and so do the keys.
-const manifest = readFileSync("cluster.yaml");
-const secrets = parseEnv(execFileSync(STARLING, ["init", "-"], { input: manifest, encoding: "utf8" }));
+// Accounts depend on the keys, so these last as long as the chats.
+const keys = join(DATA, ".env");
+if (!existsSync(keys)) {
+  mkdirSync(DATA, { recursive: true });
+  writeFileSync(keys, execFileSync(STARLING, ["init", "-"], { input: readFileSync("cluster.yaml") }), { mode: 0o600 });
+}
+const secrets = parseEnv(readFileSync(keys, "utf8"));
+const database = await startDatabase(join(DATA, "database"));
 
 const running = new Set();
 let stopped = false;
@@ -39,6 +47,7 @@ function start(program, args, env) {
     if (signal === "SIGKILL" && !stopped) return start(program, args, env);
     process.exitCode ||= code ? 1 : 0;
     stop();
+    if (running.size === 0) void database.close(); // last, so that the gateways can store everything
   });
 }
 
@@ -46,7 +55,7 @@ process.on("SIGINT", stop).on("SIGTERM", stop);
 start(STARLING, [
   "up", "cluster.yaml", "--plain", "--secrets-from-env", "--listen", `${HOST}:8080`,
   "--allowed-origins", `http://${HOST}:3000,http://localhost:3000`,
-], secrets);
-start(process.execPath, ["--experimental-strip-types", "--no-warnings", "server.ts"], {
+], { ...secrets, DATABASE_URL: database.url });
+start(process.execPath, ["server.ts"], {
   HOST, STARLING_URL: `http://${HOST}:8080`, ...secrets,
 });

@@ -31,9 +31,9 @@ spec:
       urlSecretRef: {name: chat, key: DATABASE_URL}
   history:
     rules:
-      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow
-      # files and search.
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true, search: true}
+      # Keep all messages, show who has seen them, tell people about mentions and replies, and allow
+      # files, search and quotes.
+      - {channels: ["chat:*"], keep: forever, shareReads: true, notify: true, files: true, search: true, quotes: true}
   # The backend approves each message and edit before anybody sees it.
   checks:
     url: http://127.0.0.1:3001/starling/checks
@@ -49,5 +49,6 @@ spec:
       unreadAfter: 10s # in production, a few minutes
   rateLimits:
     perMember: {messagesPerSecond: 10, messageBurst: 100}
+  capacity: {connectionsPerMember: 100}
   observability:
     logLevel: Warn

@@ -2,17 +2,17 @@
 
 import { checkHandler, webhookHandler } from "@starling/client/backend";
 import express from "express";
-import { checkMessage } from "./backend/checks";
-import { cleanUp } from "./backend/cleanup";
-import { answerError } from "./backend/http";
-import { oldFiles } from "./backend/old-files";
-import { people } from "./backend/people";
-import { rooms } from "./backend/rooms";
-import { createSamples } from "./backend/samples";
-import { createTables } from "./backend/schema";
-import { WEBHOOK_SECRET } from "./backend/services";
-import { signIn } from "./backend/sign-in";
-import { handleEvent } from "./backend/webhooks";
+import { checkMessage } from "./backend/checks.ts";
+import { cleanUp } from "./backend/cleanup.ts";
+import { answerError } from "./backend/http.ts";
+import { oldFiles } from "./backend/old-data/old-files.ts";
+import { people } from "./backend/people.ts";
+import { rooms } from "./backend/rooms.ts";
+import { createSamples } from "./backend/samples.ts";
+import { createTables } from "./backend/schema.ts";
+import { WEBHOOK_SECRET } from "./backend/services.ts";
+import { signIn } from "./backend/sign-in.ts";
+import { handleEvent } from "./backend/webhooks.ts";
 
 await createTables();
 await createSamples();

@@ -70,7 +70,7 @@ async function run(databaseUrl) {
   // The backend uses the tables that gateways create. They have done so when they can read messages.
   const starling = new Backend({ url: env.STARLING_URL, key: env.STARLING_KEY, retries: 0 });
   await until(() => starling.history("chat:general").then(() => true, (error) => !error.temporary));
-  start(process.execPath, ["--import", "tsx", "server.ts"], env);
+  start(process.execPath, ["server.ts"], env);
 
   // The page stays blank if it loads before the backend answers.
   await until(() => fetch(`http://${HOST}:3001/api/session`).then(() => true, () => false));

@@ -1,9 +1,10 @@
 # The images of compose.yaml. They are built from the root of the repository.
 
-FROM golang:1.26 AS go-build
+FROM golang:1.27 AS go-build
 WORKDIR /src
 COPY go.mod go.sum ./
 COPY api api
+COPY bench bench
 COPY client/*.go client/
 COPY cmd cmd
 COPY config config
@@ -27,7 +28,7 @@ ENV PATH=/usr/local/bin
 USER 65532:65532
 ENTRYPOINT ["starling"]
 
-FROM node:22-slim AS chat
+FROM node:26-slim AS chat
 USER node
 WORKDIR /home/node/client/js
 COPY --chown=node client/js ./
@@ -42,7 +43,7 @@ COPY --chown=node examples/chat ./
 ARG DOMAIN
 RUN VITE_STARLING_URL="wss://$DOMAIN/ws" npm run build
 ENV NODE_ENV=production HOST=0.0.0.0
-CMD ["node", "--import", "tsx", "server.ts"]
+CMD ["node", "server.ts"]
 
 FROM caddy:2 AS caddy
 COPY examples/compose/Caddyfile /etc/caddy/Caddyfile

@@ -31,7 +31,7 @@ var script string
 
 func main() {
 	listen := flag.String("listen", "127.0.0.1:8080", "host:port of the page")
-	check := flag.Bool("check", false, "test the page's script with two clients in Node 20 or later, and exit")
+	check := flag.Bool("check", false, "test the page's script with two clients in Node 26 or later, and exit")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -72,9 +72,7 @@ func serveUntilDone(ctx context.Context, out io.Writer, url string) error {
 func testInNode(ctx context.Context, out io.Writer, url string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	// Node 20 needs this flag for WebSockets. Later versions ignore it.
-	node := exec.CommandContext(ctx,
-		"node", "--experimental-websocket", "--no-warnings", "--input-type=module", "--eval", script, url)
+	node := exec.CommandContext(ctx, "node", "--input-type=module", "--eval", script, url)
 	node.Stdout, node.Stderr = out, out
 	if err := node.Run(); err != nil {
 		return fmt.Errorf("testing the page's script in Node: %w", err)

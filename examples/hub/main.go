@@ -100,7 +100,7 @@ func (c *client) read(h *hub.Hub, socket net.Conn) error {
 	}
 	member := lines.Text()
 	_, err := h.Join("lobby", member, c, hub.JoinOptions{Snapshot: func(s hub.Snapshot) {
-		members, _ := json.Marshal(slices.Sorted(slices.Values(s.Members)))
+		members, _ := json.Marshal(slices.Sorted(slices.Values(s.Members))) //nolint:errchkjson // strings always encode
 		_ = c.Deliver(&hub.Event{Type: "members", Payload: members})
 	}})
 	for err == nil && lines.Scan() {

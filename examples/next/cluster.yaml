@@ -31,8 +31,8 @@ spec:
       urlSecretRef: {name: chat, key: STARLING_DATABASE_URL}
   history:
     rules:
-      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow files.
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}
+      # Keep all messages, show who has seen them, tell people about mentions and replies, and allow files and quotes.
+      - {channels: ["chat:*"], keep: forever, shareReads: true, notify: true, files: true, quotes: true}
   # Your backend approves each message and edit.
   checks:
     url: "http://127.0.0.1:3000/starling/checks"
@@ -47,3 +47,4 @@ spec:
       events: [messages_unread]
   rateLimits:
     perMember: {messagesPerSecond: 10, messageBurst: 100}
+  capacity: {connectionsPerMember: 100}

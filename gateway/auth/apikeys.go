@@ -24,14 +24,14 @@ import (
 const (
 	minAPIKeyBytes = 32 // 192 bits in base64
 	maxAPIKeyBytes = 512
-	// MaxAPIKeys is the maximum number of keys in all files together.
+	// MaxAPIKeys is the maximum number of keys in the file.
 	MaxAPIKeys = 64
 	// defaultAPIKeyName is for a key that is alone on its line. Backends can read such a file, too.
 	defaultAPIKeyName = "backend"
 )
 
 // APIKeys are the named keys of the HTTP API. While [APIKeys.Run] runs, it reloads them when their
-// files change. They are safe for concurrent use.
+// file changes. They are safe for concurrent use.
 type APIKeys struct {
 	files  *reload.Files[apiKeySet]
 	logger *slog.Logger
@@ -76,15 +76,13 @@ func (k *APIKey) AllowsAll() bool { return k.actions == 0 && len(k.channels) == 
 // the file changed.
 func (k *APIKey) Use() (first bool) { return !k.used.Load() && !k.used.Swap(true) }
 
-// OpenAPIKeys reads files with one key per line: NAME, KEY, and optionally its actions and
+// OpenAPIKeys reads a file with one key per line: NAME, KEY, and optionally its actions and
 // channels, as comma-separated lists. A KEY alone is named "backend". Empty lines and those that
 // start with # are ignored. A name may have several keys, for rotation. It fails if there are no
 // keys. The logger is optional.
-func OpenAPIKeys(paths []string, logger *slog.Logger) (*APIKeys, error) {
+func OpenAPIKeys(path string, logger *slog.Logger) (*APIKeys, error) {
 	logger = cmp.Or(logger, slog.New(slog.DiscardHandler))
-	files, err := reload.Open("API keys", paths, func(contents [][]byte) (apiKeySet, error) {
-		return parseAPIKeyFiles(paths, contents)
-	})
+	files, err := reload.OpenKeys("API keys", path, parseAPIKeys, apiKeySet.within)
 	if err != nil {
 		return nil, err
 	}
@@ -108,26 +106,14 @@ func (s apiKeySet) check(key string) (found *APIKey) {
 	return found
 }
 
-func parseAPIKeyFiles(paths []string, contents [][]byte) (apiKeySet, error) {
-	var all apiKeySet
-	names := make(map[[sha256.Size]byte]string)
-	for i, content := range contents {
-		keys, err := parseAPIKeys(content)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", paths[i], err)
+// within returns the keys that an invalid file still has, with their previous names and limits.
+func (s apiKeySet) within(text []byte) (kept apiKeySet) {
+	for _, word := range apiKeyWord.FindAll(text, -1) {
+		if key := s.check(string(word)); key != nil && !slices.Contains(kept, key) {
+			kept = append(kept, key)
 		}
-		for _, k := range keys {
-			if other, ok := names[k.hash]; ok {
-				return nil, fmt.Errorf("%q and %q must have different keys", other, k.Name)
-			}
-			names[k.hash] = k.Name
-		}
-		all = append(all, keys...)
 	}
-	if len(all) == 0 || len(all) > MaxAPIKeys {
-		return nil, fmt.Errorf("files must have 1 to %d keys, got %d", MaxAPIKeys, len(all))
-	}
-	return all, nil
+	return kept
 }
 
 func parseAPIKeys(text []byte) (apiKeySet, error) {
@@ -145,10 +131,16 @@ func parseAPIKeys(text []byte) (apiKeySet, error) {
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
+		if i := slices.IndexFunc(keys, func(k *APIKey) bool { return k.hash == key.hash }); i >= 0 {
+			return nil, fmt.Errorf("%q and %q must have different keys", keys[i].Name, key.Name)
+		}
 		keys = append(keys, key)
 	}
 	if lines.Err() != nil {
 		return nil, errors.New("line too long, must be NAME and KEY")
+	}
+	if len(keys) == 0 || len(keys) > MaxAPIKeys {
+		return nil, fmt.Errorf("must have 1 to %d keys, got %d", MaxAPIKeys, len(keys))
 	}
 	return keys, nil
 }
@@ -156,6 +148,7 @@ func parseAPIKeys(text []byte) (apiKeySet, error) {
 var (
 	apiKeyName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$`)
 	apiKeyText = regexp.MustCompile(`^[A-Za-z0-9._~+/-]+=*$`) // a bearer token of RFC 6750
+	apiKeyWord = regexp.MustCompile(`[A-Za-z0-9._~+/-]{16,}=*`)
 )
 
 // ParseAPIKey parses a line of a key file. Errors never contain any part of the key.
@@ -215,6 +208,7 @@ func (k *APIKeys) Collector() prometheus.Collector {
 	return meter.Reader(func(s meter.Scrape) {
 		s.Gauge("starling_api_keys", "Keys of the HTTP API.", float64(len(k.files.Value())))
 		s.Counter("starling_api_key_file_failures_total",
-			"Failed attempts to read the HTTP API's key files. The previous keys remain valid.", float64(k.files.Failures()))
+			"Failed attempts to read the HTTP API's key file. Keys that were taken out of it have ended.",
+			float64(k.files.Failures()))
 	})
 }

@@ -108,10 +108,9 @@ func write(t *testing.T, path, text string) {
 }
 
 func TestAPIKeyReload(t *testing.T) {
-	one, two := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "two")
-	write(t, one, "shop "+firstAPIKey)
-	write(t, two, "billing "+secondAPIKey)
-	s, err := OpenAPIKeys([]string{one, two}, nil)
+	one := filepath.Join(t.TempDir(), "one")
+	write(t, one, "shop "+firstAPIKey+"\nbilling "+secondAPIKey)
+	s, err := OpenAPIKeys(one, nil)
 	require.NoError(t, err)
 	require.Equal(t, "billing", s.Check(secondAPIKey).Name)
 
@@ -125,30 +124,30 @@ func TestAPIKeyReload(t *testing.T) {
 	write(t, one, "shop short")
 	require.ErrorContains(t, reloadFiles(s.files), one+": line 1:")
 	require.NotNil(t, s.Check(firstAPIKey+"new"), "the previous keys remain valid")
-	require.Equal(t, map[string]float64{"starling_api_keys": 2, "starling_api_key_file_failures_total": 1},
+	require.Equal(t, map[string]float64{"starling_api_keys": 1, "starling_api_key_file_failures_total": 1},
 		gather(t, s.Collector()))
 }
 
 func TestInvalidAPIKeyFiles(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
-	_, err := OpenAPIKeys([]string{path}, nil)
+	_, err := OpenAPIKeys(path, nil)
 	require.ErrorIs(t, err, os.ErrNotExist)
 	write(t, path, "# nothing yet\n")
-	_, err = OpenAPIKeys([]string{path}, nil)
-	require.ErrorContains(t, err, "files must have 1 to 64 keys, got 0")
+	_, err = OpenAPIKeys(path, nil)
+	require.ErrorContains(t, err, "must have 1 to 64 keys, got 0")
 	write(t, path, "shop "+firstAPIKey+"\nbilling "+firstAPIKey)
-	_, err = OpenAPIKeys([]string{path}, nil)
+	_, err = OpenAPIKeys(path, nil)
 	require.ErrorContains(t, err, `"shop" and "billing" must have different keys`)
 	var many bytes.Buffer
 	for i := range MaxAPIKeys {
 		fmt.Fprintf(&many, "shop %s%d\n", firstAPIKey, i)
 	}
 	write(t, path, many.String())
-	_, err = OpenAPIKeys([]string{path}, nil)
+	_, err = OpenAPIKeys(path, nil)
 	require.NoError(t, err)
 	fmt.Fprintf(&many, "shop %s%d\n", firstAPIKey, MaxAPIKeys)
 	write(t, path, many.String())
-	_, err = OpenAPIKeys([]string{path}, nil)
+	_, err = OpenAPIKeys(path, nil)
 	require.ErrorContains(t, err, "got 65")
 }
 

@@ -2,6 +2,8 @@ package auth_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -59,4 +61,19 @@ func TestAppWithTwoSecrets(t *testing.T) {
 func TestAppHasItsSettings(t *testing.T) {
 	app := auth.NewApp(settings.PusherApp{ID: "1", Key: "k", ChannelPrefix: "shop:", SubscriptionCounts: true}, nil)
 	require.Equal(t, &auth.App{ID: "1", Key: "k", ChannelPrefix: "shop:", SubscriptionCounts: true}, app)
+}
+
+func TestAnAppWithoutItsSecretAcceptsNothingButStillSigns(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "secret")
+	require.NoError(t, os.WriteFile(path, []byte("secret"), 0o600))
+	app, file, err := auth.OpenApp(settings.PusherApp{ID: "1"}, path)
+	require.NoError(t, err)
+	signature := app.Sign(nil)
+	require.NoError(t, os.Remove(path))
+	for _, isAccepted := range []bool{true, false} {
+		_, err := file.Check()
+		require.Error(t, err)
+		require.Equal(t, isAccepted, app.Verify(signature, nil))
+		require.Equal(t, signature, app.Sign(nil))
+	}
 }

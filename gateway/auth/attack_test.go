@@ -2,6 +2,10 @@ package auth
 
 import (
 	"context"
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -65,6 +69,31 @@ func TestAlgorithms(t *testing.T) {
 		id, err := a.Renew(context.Background(), token)
 		require.NoError(t, err, name)
 		require.Equal(t, "ada", id.MemberID)
+	}
+}
+
+func TestTheUsualAlgorithmsOfProvidersWork(t *testing.T) {
+	signers := map[string]crypto.Signer{}
+	for _, name := range rsaAlgorithms() {
+		signers[name] = newTestKeys(t).rsa
+	}
+	for name, curve := range map[string]elliptic.Curve{es384: elliptic.P384(), es512: elliptic.P521()} {
+		key, err := ecdsa.GenerateKey(curve, rand.Reader)
+		require.NoError(t, err)
+		signers[name] = key
+	}
+	for name, signer := range signers {
+		fetched, err := parseRemoteKeys([]byte(`{"keys":[` + jwk(t, signer.Public(), map[string]any{"alg": name}) + "]}"))
+		require.NoError(t, err, name)
+		file, err := parseKeys([]byte(pemOf("PUBLIC KEY", der(t, signer.Public()))), name)
+		require.NoError(t, err, name)
+		for _, keys := range []keySet{fetched, file} {
+			a := verifier(t, newTestKeys(t), func(o *JWTOptions) { o.Keys = keys })
+			for other, signer := range signers {
+				_, err := a.Renew(t.Context(), signedBy(t, jwt.GetSigningMethod(other), signer, nil))
+				require.Equal(t, other == name, err == nil, "%s with a key for %s: %v", other, name, err)
+			}
+		}
 	}
 }
 

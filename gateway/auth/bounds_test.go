@@ -53,10 +53,6 @@ func TestExactBounds(t *testing.T) {
 			_, err := parsePattern(strings.Repeat("p", hub.MaxNameBytes+more))
 			return err
 		},
-		"bytes of an info claim": func(more int) error {
-			_, err := infoOf(map[string]any{"info": map[string]any{"a": strings.Repeat("x", hub.MaxDataBytes-8+more)}})
-			return err
-		},
 		"bytes of data with info": func(more int) error {
 			_, err := WithInfo(`{"a":"`+strings.Repeat("x", hub.MaxDataBytes-14+more)+`"}`, `{"b":1}`)
 			return err

@@ -10,5 +10,6 @@
 // Tokens are only accepted if their algorithm, signature, subject and times are all valid. Errors,
 // logs and metrics never contain any part of a token or key.
 //
-// The package doesn't track connections: the gateway closes those that outlive [Identity.Expires].
+// The package doesn't track connections: the gateway closes those that outlive [Identity.Expires]
+// or [Identity.Key].
 package auth

@@ -10,7 +10,14 @@ import (
 func (k *APIKeys) FileFailure() (since time.Time, err error) { return k.files.Failure() }
 
 // FileFailure returns why the key files cannot be reloaded, and since when, or nil.
-func (s *KeyStore) FileFailure() (since time.Time, err error) { return s.files.Failure() }
+func (s *KeyStore) FileFailure() (since time.Time, err error) {
+	for _, file := range s.files {
+		if since, err = file.Failure(); err != nil {
+			break
+		}
+	}
+	return since, err
+}
 
 // FetchFailure returns why the JWK Set cannot be fetched, and since when, or nil.
 func (s *KeyStore) FetchFailure() (since time.Time, err error) {

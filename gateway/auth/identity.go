@@ -21,6 +21,8 @@ type Identity struct {
 	// Info is a JSON object of up to [hub.MaxDataBytes] that is part of the member's data in all
 	// channels: see [WithInfo]. Optional.
 	Info string
+	// Key identifies the key that has signed the token, for [KeyStore.HasKey]. Zero if there is none.
+	Key uint64
 	// Issued is when the token was issued. Zero if that is unknown.
 	Issued time.Time
 	// Expires is when the connection must end unless the client renews its token, leeway included.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/starling-realtime/starling/hub"
 )
@@ -45,19 +46,32 @@ func encodeObject(fields any) string {
 	return string(bytes.TrimSpace(b.Bytes()))
 }
 
-// infoOf returns the info claim of a verified token, or "" if it has none.
-func infoOf(claims map[string]any) (string, error) {
-	claim, ok := claims["info"]
-	if !ok {
-		return "", nil
+// infoOf returns the info claim of a verified token, or "" if it has none. It leaves out the
+// largest fields until the rest fits, so that a long address of a picture locks nobody out.
+func infoOf(claims map[string]any) (info string, leftOut []string, err error) {
+	claim := claims["info"]
+	if list, isList := claim.([]any); claim == nil || isList && len(list) == 0 { // PHP's empty object
+		return "", nil, nil
 	}
 	fields, ok := claim.(map[string]any)
 	if !ok {
-		return "", invalidToken("token's info claim must be an object")
+		return "", nil, invalidToken("token's info claim must be an object")
 	}
-	info := encodeObject(fields)
-	if len(info) > hub.MaxDataBytes {
-		return "", invalidToken("token's info claim has %d bytes, over the limit of %d", len(info), hub.MaxDataBytes)
+	if info = encodeObject(fields); len(info) <= hub.MaxDataBytes {
+		return info, nil, nil
 	}
-	return info, nil
+	sizes := map[string]int{} // with the colon and a comma
+	for name, value := range fields {
+		sizes[name] = len(encodeObject(map[string]any{name: value})) - 1
+	}
+	fitting, total := map[string]any{}, 1
+	bySize := func(a, b string) int { return cmp.Or(sizes[a]-sizes[b], cmp.Compare(a, b)) }
+	for _, name := range slices.SortedFunc(maps.Keys(fields), bySize) {
+		if total += sizes[name]; total <= hub.MaxDataBytes {
+			fitting[name] = fields[name]
+		} else {
+			leftOut = append(leftOut, name)
+		}
+	}
+	return encodeObject(fitting), leftOut, nil
 }

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -294,30 +295,31 @@ func parseJWKFile(content []byte) (keySet, error) {
 
 // A webKey has the fields of a JWK that matter here. Others, such as x5t, may have any value.
 type webKey struct {
-	KTY    jwkset.KTY      `json:"kty"`
-	Use    jwkset.USE      `json:"use"`
-	KeyOps []jwkset.KEYOPS `json:"key_ops"`
-	ALG    string          `json:"alg"`
-	KID    string          `json:"kid"`
-	CRV    jwkset.CRV      `json:"crv"`
-	X      string          `json:"x"`
-	Y      string          `json:"y"`
-	D      string          `json:"d"`
-	N      string          `json:"n"`
-	E      string          `json:"e"`
-	K      string          `json:"k"`
+	KTY    jwkset.Kty     `json:"kty"`
+	Use    jwkset.Use     `json:"use"`
+	KeyOps []jwkset.KeyOp `json:"key_ops"`
+	ALG    string         `json:"alg"`
+	KID    string         `json:"kid"`
+	CRV    jwkset.Crv     `json:"crv"`
+	X      string         `json:"x"`
+	Y      string         `json:"y"`
+	D      string         `json:"d"`
+	N      string         `json:"n"`
+	E      string         `json:"e"`
+	K      string         `json:"k"`
 }
 
 // errUnsupported means that a key may be valid, but not for the tokens that gateways accept.
 var errUnsupported = errors.New("unsupported key")
 
 func (k *webKey) checkSupported() error {
-	if k.Use != "" && k.Use != jwkset.UseSig || len(k.KeyOps) > 0 && !slices.Contains(k.KeyOps, jwkset.KeyOpsVerify) {
+	if k.Use != "" && k.Use != jwkset.UseSig || len(k.KeyOps) > 0 && !slices.Contains(k.KeyOps, jwkset.KeyOpVerify) {
 		return fmt.Errorf("%w: use must be sig and key_ops must include verify, if given", errUnsupported)
 	}
 	kind := strings.TrimSpace(string(k.KTY) + " " + string(k.CRV))
-	if !slices.Contains([]string{"RSA", "EC P-256", "OKP Ed25519", "oct"}, kind) {
-		return fmt.Errorf("%w: must be of kty RSA, EC (P-256), OKP (Ed25519) or oct, got %.40q", errUnsupported, kind)
+	if !slices.Contains([]string{"RSA", "EC P-256", "EC P-384", "EC P-521", "OKP Ed25519", "oct"}, kind) {
+		return fmt.Errorf("%w: must be of kty RSA, EC (P-256, P-384, P-521), OKP (Ed25519) or oct, got %.40q",
+			errUnsupported, kind)
 	}
 	if k.ALG != "" && !slices.Contains(algorithms(), k.ALG) {
 		return fmt.Errorf("%w: alg must be one of %s, got %.40q", errUnsupported, strings.Join(algorithms(), ", "), k.ALG)
@@ -338,7 +340,7 @@ func parseJWK(text []byte) (tokenKey, error) {
 	}
 	parsed, err := jwkset.NewJWKFromMarshal(jwkset.JWKMarshal{
 		KTY: k.KTY, CRV: k.CRV, X: k.X, Y: k.Y, N: k.N, E: k.E, K: k.K,
-	}, jwkset.JWKMarshalOptions{Private: true}, jwkset.JWKValidateOptions{})
+	}, jwkset.JWKReadOptions{Private: true})
 	if err != nil {
 		return tokenKey{}, fmt.Errorf("invalid %s key", k.KTY)
 	}
@@ -355,5 +357,7 @@ func parseJWK(text []byte) (tokenKey, error) {
 		return tokenKey{}, err
 	}
 	key.id = k.KID
-	return key, key.checkAlgorithm(k.ALG)
+	key.setSource(cmp.Or(k.K, k.N, k.X))
+	err = key.require(k.ALG)
+	return key, err
 }

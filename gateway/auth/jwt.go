@@ -1,15 +1,18 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"log/slog"
+	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+	"golang.org/x/time/rate"
 
 	"github.com/starling-realtime/starling/hub"
 )
@@ -34,9 +37,10 @@ type JWTOptions struct {
 	Audiences []string
 	// TokenInQuery also accepts the query parameter "token", which may end up in access logs.
 	TokenInQuery bool
-	// OnMisspelledChannels is called for each valid token that lacks the claim channels, but has one
-	// of nearly that name. Without rules, such a token allows everything. Optional.
-	OnMisspelledChannels func(claim string)
+	// RequireChannels refuses tokens without the claim channels. Without rules, they would open all.
+	RequireChannels bool
+	// Logger hears of valid tokens that the backend should change, once a minute. Optional.
+	Logger *slog.Logger
 	// Now is the clock. Default: time.Now.
 	Now func() time.Time
 }
@@ -53,7 +57,9 @@ type JWT struct {
 	inQuery   bool
 	parser    *jwt.Parser
 
-	onMisspelled func(claim string)
+	requireChannels      bool
+	logger               *slog.Logger
+	logChannels, logInfo rate.Sometimes
 }
 
 var (
@@ -76,7 +82,8 @@ func NewJWT(opts JWTOptions) (*JWT, error) {
 	// secret is accepted.
 	return &JWT{
 		keys: opts.Keys, leeway: opts.Leeway, issuer: opts.Issuer, audiences: opts.Audiences, inQuery: opts.TokenInQuery,
-		onMisspelled: opts.OnMisspelledChannels,
+		requireChannels: opts.RequireChannels, logger: cmp.Or(opts.Logger, slog.New(slog.DiscardHandler)),
+		logChannels: rate.Sometimes{Interval: time.Minute}, logInfo: rate.Sometimes{Interval: time.Minute},
 		parser: jwt.NewParser(
 			jwt.WithValidMethods(algorithms()), jwt.WithExpirationRequired(), jwt.WithIssuedAt(),
 			jwt.WithLeeway(opts.Leeway), jwt.WithTimeFunc(opts.Now), jwt.WithStrictDecoding(),
@@ -107,7 +114,17 @@ func (a *JWT) Renew(ctx context.Context, token string) (Identity, error) {
 	// Unlike a struct, a map doesn't accept "SUB" for "sub". Some issuers let users choose other
 	// claims.
 	claims := jwt.MapClaims{}
-	verified, err := a.parser.ParseWithClaims(token, claims, func(t *jwt.Token) (any, error) { return a.keysFor(ctx, t) })
+	var keys keySet
+	verified, err := a.parser.ParseWithClaims(token, claims, func(t *jwt.Token) (_ any, err error) {
+		// Null is how many languages leave a claim out. The parser checks the times after this call.
+		maps.DeleteFunc(claims, func(_ string, value any) bool { return value == nil })
+		keys, err = a.keysFor(ctx, t)
+		var set jwt.VerificationKeySet
+		for _, k := range keys {
+			set.Keys = append(set.Keys, k.material)
+		}
+		return set, err
+	})
 	switch {
 	case errors.Is(err, errKeysUnavailable):
 		return Identity{}, unavailable("tokens cannot be verified yet, because their keys could not be fetched: try again")
@@ -116,28 +133,28 @@ func (a *JWT) Renew(ctx context.Context, token string) (Identity, error) {
 	}
 	identity, err := a.identity(claims)
 	if err == nil {
-		identity.Method = verified.Method.Alg()
+		identity.Method, identity.Key = verified.Method.Alg(), keys.signerOf(verified).digest
 	}
 	return identity, err
 }
 
 // keysFor returns the keys that may have signed a token. Nothing in the token is verified yet.
-func (a *JWT) keysFor(ctx context.Context, t *jwt.Token) (any, error) {
+func (a *JWT) keysFor(ctx context.Context, t *jwt.Token) (keySet, error) {
 	if _, ok := t.Header["crit"]; ok {
 		return nil, errCritical // RFC 7515 requires this for unknown extensions
 	}
 	kid, ok := t.Header["kid"].(string)
-	if _, given := t.Header["kid"]; given && !ok {
+	if t.Header["kid"] != nil && !ok {
 		return nil, errKeyID
 	}
 	keys, err := a.keys.find(ctx, kid)
 	if err != nil {
 		return nil, err
 	}
-	var set jwt.VerificationKeySet
+	var set keySet
 	for _, k := range keys {
 		if k.algorithm == t.Method.Alg() {
-			set.Keys = append(set.Keys, k.material)
+			set = append(set, k)
 		}
 	}
 	return set, nil
@@ -147,7 +164,9 @@ func (a *JWT) keysFor(ctx context.Context, t *jwt.Token) (any, error) {
 // architecture.
 const maxExpiry = 253402300799
 
-var nearlyChannels = regexp.MustCompile(`(?i)^cha?n+(?:el+|le)s? ?$`)
+// fixChannels says what to do about a token that nothing limits.
+const fixChannels = `add auth.rules to the manifest, such as [{channels: ["user:{sub}"], allow: [join]}], ` +
+	"or list the member's channels in the token's claim channels"
 
 // identity reads the claims of a verified token.
 func (a *JWT) identity(claims jwt.MapClaims) (Identity, error) {
@@ -162,7 +181,7 @@ func (a *JWT) identity(claims jwt.MapClaims) (Identity, error) {
 	if err != nil || exp == nil || exp.Unix() <= 0 || exp.Unix() > maxExpiry {
 		return Identity{}, invalidToken("token's exp must be a Unix time in seconds")
 	}
-	info, err := infoOf(claims)
+	info, leftOut, err := infoOf(claims)
 	if err != nil {
 		return Identity{}, err
 	}
@@ -170,12 +189,14 @@ func (a *JWT) identity(claims jwt.MapClaims) (Identity, error) {
 	if err != nil {
 		return Identity{}, invalidToken("token's channels claim: %v", err)
 	}
-	if a.onMisspelled != nil && !subject.restricted {
-		for name := range claims {
-			if nearlyChannels.MatchString(name) {
-				a.onMisspelled(name)
-			}
-		}
+	if a.requireChannels && !subject.restricted {
+		a.logChannels.Do(func() { a.logger.Error("token without channels refused", "to_fix", fixChannels) })
+		return Identity{}, invalidToken("token has no channels, and the gateway has no rules: %s", fixChannels)
+	}
+	if len(leftOut) > 0 {
+		a.logInfo.Do(func() {
+			a.logger.Warn("token's info is too large, leaving out fields", "fields", leftOut, "limit", hub.MaxDataBytes)
+		})
 	}
 	out := Identity{MemberID: sub, Subject: subject, Info: info, Expires: exp.Add(a.leeway)}
 	if iat, err := claims.GetIssuedAt(); err == nil && iat != nil {

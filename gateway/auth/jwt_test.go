@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"hash"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -158,6 +159,36 @@ func TestInfoClaim(t *testing.T) {
 	}
 }
 
+func TestInfoThatDoesNotFitIsLeftOutAndLogged(t *testing.T) {
+	var log strings.Builder
+	a := verifier(t, newTestKeys(t), func(o *JWTOptions) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+	fitting := `{"a":"` + strings.Repeat("x", 1010) + `","b":1}`
+	for _, test := range [][2]string{
+		{`{"name":"Ada","avatar":"` + strings.Repeat("x", 1100) + `"}`, `{"name":"Ada"}`},
+		{fitting, fitting},
+		{strings.Replace(fitting, "x", "xx", 1), `{"b":1}`},
+		{strings.Replace(fitting, "{", `{"c":"`+strings.Repeat("x", 1011)+`",`, 1), fitting},
+		{"[]", ""},
+	} {
+		id, err := a.Renew(t.Context(), hs(hs256Header, `{"sub":"ada","exp":1800000060,"info":`+test[0]+"}"))
+		require.NoError(t, err)
+		require.Equal(t, test[1], id.Info)
+	}
+	require.Equal(t, 1, strings.Count(log.String(), "\n"))
+	require.Contains(t, log.String(), "fields=[avatar]")
+}
+
+func TestANullClaimIsAbsent(t *testing.T) {
+	token := hs(`{"alg":"HS256","kid":null}`,
+		`{"sub":"ada","exp":1800000060,"nbf":null,"iat":null,"iss":null,"aud":null,"info":null,"channels":null}`)
+	id, err := newJWT(t, false).Renew(t.Context(), token)
+	require.NoError(t, err)
+	require.Empty(t, id.Info)
+	require.Zero(t, id.Issued)
+	_, err = verifier(t, newTestKeys(t), func(o *JWTOptions) { o.RequireChannels = true }).Renew(t.Context(), token)
+	require.ErrorContains(t, err, "token has no channels")
+}
+
 func TestWithInfo(t *testing.T) {
 	for _, tt := range []struct{ data, info, want string }{
 		{"", "", ""},
@@ -218,8 +249,8 @@ func TestInvalidTokens(t *testing.T) {
 		"wrong key": {
 			forge(sha256.New, []byte(strings.Repeat("x", 32)), hs256Header, goodClaims), noSignature,
 		},
-		"kid not a string":            {hs(`{"alg":"HS256","kid":["k1"]}`, goodClaims), "kid must be a string"},
-		"kid null":                    {hs(`{"alg":"HS256","kid":null}`, goodClaims), "kid must be a string"},
+		"kid not a string": {hs(`{"alg":"HS256","kid":["k1"]}`, goodClaims), "kid must be a string"},
+
 		"critical extension":          {hs(`{"alg":"HS256","crit":["b64"],"b64":false}`, goodClaims), "crit header"},
 		"signature missing":           {parts[0] + "." + parts[1] + ".", noSignature},
 		"signature's unused bits set": {good[:len(good)-1] + string(unusedBitSet(last)), notJWT},
@@ -237,7 +268,7 @@ func TestInvalidTokens(t *testing.T) {
 		"claims not an object":  {hs(hs256Header, `[]`), notJWT},
 		"no exp":                {hs(hs256Header, `{"sub":"ada"}`), noExp},
 		"exp in other case":     {hs(hs256Header, `{"sub":"ada","Exp":1800000060}`), noExp},
-		"exp null":              {hs(hs256Header, `{"sub":"ada","exp":null}`), noTime},
+		"exp null":              {hs(hs256Header, `{"sub":"ada","exp":null}`), noExp},
 		"exp a string":          {hs(hs256Header, `{"sub":"ada","exp":"1800000060"}`), noTime},
 		"exp zero":              {hs(hs256Header, `{"sub":"ada","exp":0}`), "has expired"},
 		"exp negative":          {hs(hs256Header, `{"sub":"ada","exp":-1}`), "has expired"},
@@ -266,11 +297,6 @@ func TestInvalidTokens(t *testing.T) {
 		},
 		"info not an object": {
 			hs(hs256Header, `{"sub":"ada","exp":1800000060,"info":"Ada"}`), "info claim must be an object",
-		},
-		"info null": {hs(hs256Header, `{"sub":"ada","exp":1800000060,"info":null}`), "info claim must be an object"},
-		"info too large": {
-			hs(hs256Header, `{"sub":"ada","exp":1800000060,"info":{"a":"`+strings.Repeat("x", 1017)+`"}}`),
-			"info claim has 1025 bytes, over the limit of 1024",
 		},
 		"deeply nested": {
 			hs(hs256Header, `{"x":`+strings.Repeat("[", 5000)+strings.Repeat("]", 5000)+`}`), "over the limit of 8192",

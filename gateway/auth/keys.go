@@ -8,15 +8,19 @@ import (
 	"crypto/ed25519"
 	"crypto/elliptic"
 	"crypto/rsa"
+	"crypto/sha256"
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/starling-realtime/starling/gateway/base/reload"
 )
@@ -28,10 +32,16 @@ const (
 	hs512 = "HS512"
 	rs256 = "RS256"
 	es256 = "ES256"
+	es384 = "ES384"
+	es512 = "ES512"
 	edDSA = "EdDSA"
 )
 
-func algorithms() []string { return []string{hs256, hs384, hs512, rs256, es256, edDSA} }
+func algorithms() []string {
+	return append(rsaAlgorithms(), hs256, hs384, hs512, es256, es384, es512, edDSA)
+}
+
+func rsaAlgorithms() []string { return []string{rs256, "RS384", "RS512", "PS256", "PS384", "PS512"} }
 
 const (
 	minRSABits = 2048 // required by RFC 7518
@@ -45,10 +55,21 @@ var errPrivateKey = errors.New("must be the public key, not the private one")
 // A tokenKey verifies token signatures. Formatting it doesn't reveal any part of it.
 type tokenKey struct {
 	algorithm string
+	// isAssumed marks an RSA key whose algorithm nobody has named.
+	isAssumed bool
 	// id restricts the key to tokens with this kid. Optional.
 	id string
 	// material is a []byte, *rsa.PublicKey, *ecdsa.PublicKey or ed25519.PublicKey.
 	material any
+	// source is a part of the key as its file has it, without spaces: see [keySet.within].
+	source string
+	// digest is a hash of source: see [Identity.Key].
+	digest uint64
+}
+
+func (k *tokenKey) setSource(source string) {
+	sum := sha256.Sum256([]byte(source))
+	k.source, k.digest = source, binary.BigEndian.Uint64(sum[:])
 }
 
 func (tokenKey) String() string { return "key" }
@@ -70,10 +91,12 @@ func newSecretKey(algorithm string, secret []byte) (tokenKey, error) {
 	case looksPublic(secret):
 		return tokenKey{}, errPublicSecret
 	}
-	return tokenKey{algorithm: algorithm, material: bytes.Clone(secret)}, nil
+	key := tokenKey{algorithm: algorithm, material: bytes.Clone(secret)}
+	key.setSource(withoutSpaces(secret))
+	return key, nil
 }
 
-// newPublicKey returns a key for RS256, ES256 or EdDSA.
+// newPublicKey returns a key for the algorithm of its curve, or for RS256.
 func newPublicKey(public any) (tokenKey, error) {
 	switch k := public.(type) {
 	case *rsa.PublicKey:
@@ -83,31 +106,35 @@ func newPublicKey(public any) (tokenKey, error) {
 		if k.E < 3 || k.E%2 == 0 {
 			return tokenKey{}, errors.New("RSA key has an invalid exponent")
 		}
-		return tokenKey{algorithm: rs256, material: k}, nil
+		return tokenKey{algorithm: rs256, isAssumed: true, material: k}, nil
 	case *ecdsa.PublicKey:
-		if k.Curve != elliptic.P256() {
-			return tokenKey{}, errors.New("elliptic curve key must use P-256")
+		curves := map[elliptic.Curve]string{elliptic.P256(): es256, elliptic.P384(): es384, elliptic.P521(): es512}
+		if curves[k.Curve] == "" {
+			return tokenKey{}, errors.New("elliptic curve key must use P-256, P-384 or P-521")
 		}
 		if _, err := k.ECDH(); err != nil { // checks that the point is on the curve
 			return tokenKey{}, errors.New("elliptic curve key has an invalid point")
 		}
-		return tokenKey{algorithm: es256, material: k}, nil
+		return tokenKey{algorithm: curves[k.Curve], material: k}, nil
 	case ed25519.PublicKey:
 		if len(k) != ed25519.PublicKeySize {
 			return tokenKey{}, fmt.Errorf("Ed25519 key must have %d bytes, got %d", ed25519.PublicKeySize, len(k))
 		}
 		return tokenKey{algorithm: edDSA, material: k}, nil
 	default:
-		return tokenKey{}, fmt.Errorf("key must be RSA, P-256 or Ed25519, got %T", public)
+		return tokenKey{}, fmt.Errorf("key must be RSA, P-256, P-384, P-521 or Ed25519, got %T", public)
 	}
 }
 
-// checkAlgorithm fails if the key has another algorithm than the required one, which may be empty.
-func (k tokenKey) checkAlgorithm(required string) error {
-	if required == "" || required == k.algorithm {
-		return nil
+// require fails unless the key can have an algorithm, which may be empty, and makes that its own.
+func (k *tokenKey) require(algorithm string) error {
+	if k.isAssumed && slices.Contains(rsaAlgorithms(), algorithm) {
+		k.algorithm, k.isAssumed = algorithm, false
 	}
-	return fmt.Errorf("key is for %s, not %s", k.algorithm, required)
+	if algorithm != "" && algorithm != k.algorithm {
+		return fmt.Errorf("key is for %s, not %s", k.algorithm, algorithm)
+	}
+	return nil
 }
 
 // errKeysUnavailable means that no keys are known yet, so that tokens can't be verified.
@@ -133,6 +160,32 @@ func (s keySet) find(_ context.Context, kid string) ([]tokenKey, error) {
 
 func (s keySet) has(kid string) bool {
 	return slices.ContainsFunc(s, func(k tokenKey) bool { return k.id == kid })
+}
+
+func (s keySet) hasDigest(digest uint64) bool {
+	return slices.ContainsFunc(s, func(k tokenKey) bool { return k.digest == digest })
+}
+
+// signerOf returns the key that has signed a token, which must be one of s.
+func (s keySet) signerOf(t *jwt.Token) tokenKey {
+	signed, last := t.Raw[:strings.LastIndexByte(t.Raw, '.')], len(s)-1
+	for _, k := range s[:last] {
+		if t.Method.Verify(signed, t.Signature, k.material) == nil {
+			return k
+		}
+	}
+	return s[last]
+}
+
+// within returns the keys that an invalid file still has, such as a JWK Set that lacks a comma.
+func (s keySet) within(text []byte) keySet {
+	compact := withoutSpaces(text)
+	return slices.DeleteFunc(slices.Clone(s), func(k tokenKey) bool { return !strings.Contains(compact, k.source) })
+}
+
+// withoutSpaces also removes the \n that a PEM key in one line has.
+func withoutSpaces(text []byte) string {
+	return strings.NewReplacer(" ", "", "\t", "", "\r", "", "\n", "", `\r`, "", `\n`, "").Replace(string(text))
 }
 
 // parseKeys reads a key file. Its first characters determine the format:
@@ -163,8 +216,8 @@ func parseKeys(content []byte, algorithm string) (keySet, error) {
 	if len(keys) == 0 || len(keys) > maxKeys {
 		return nil, fmt.Errorf("file must have 1 to %d keys for signatures, got %d", maxKeys, len(keys))
 	}
-	for _, key := range keys {
-		if err := key.checkAlgorithm(algorithm); err != nil {
+	for i := range keys {
+		if err := keys[i].require(algorithm); err != nil {
 			return nil, err
 		}
 	}
@@ -206,6 +259,7 @@ func parsePEM(content []byte) (keySet, error) {
 		if err != nil {
 			return nil, fmt.Errorf("PEM block %d: %w", len(keys)+1, err)
 		}
+		key.setSource(base64.StdEncoding.EncodeToString(block.Bytes))
 		keys = append(keys, key)
 		content = rest
 	}

@@ -104,7 +104,7 @@ func TestKeyFiles(t *testing.T) {
 	k := newTestKeys(t)
 	small, err := rsa.GenerateKey(rand.Reader, 1024)
 	require.NoError(t, err)
-	p384, err := ecdsa.GenerateKey(elliptic.P384(), rand.Reader)
+	p224, err := ecdsa.GenerateKey(elliptic.P224(), rand.Reader)
 	require.NoError(t, err)
 	private, err := x509.MarshalPKCS8PrivateKey(k.rsa)
 	require.NoError(t, err)
@@ -161,7 +161,7 @@ func TestKeyFiles(t *testing.T) {
 		"a small RSA key": {
 			pemOf("PUBLIC KEY", der(t, small.Public())), "", "! RSA key must have 2048 to 8192 bits, got 1024",
 		},
-		"P-384":                      {pemOf("PUBLIC KEY", der(t, p384.Public())), "", "! must use P-256"},
+		"P-224":                      {pemOf("PUBLIC KEY", der(t, p224.Public())), "", "! must use P-256"},
 		"a public key in DER":        {rsaDER, "", "! shared secret must be random bytes"},
 		"a public key in DER, HS512": {rsaDER, hs512, "! shared secret must be random bytes"},
 		"a short public key in DER":  {ecDER, "", "! shared secret must be random bytes"},
@@ -201,8 +201,8 @@ func TestKeyFiles(t *testing.T) {
 		"a public key as a secret JWK": {
 			jwk(t, []byte(rsaPEM), map[string]any{"alg": "HS256"}), "", "! shared secret must be random bytes",
 		},
-		"an RSA key for HS256": {jwk(t, k.rsa.Public(), map[string]any{"alg": "HS256"}), "", "!"},
-		"an RSA key for PS256": {jwk(t, k.rsa.Public(), map[string]any{"alg": "PS256"}), "", "! got \"PS256\""},
+		"an RSA key for HS256":    {jwk(t, k.rsa.Public(), map[string]any{"alg": "HS256"}), "", "!"},
+		"an RSA key for RSA-OAEP": {jwk(t, k.rsa.Public(), map[string]any{"alg": "RSA-OAEP"}), "", "! got \"RSA-OAEP\""},
 		"a private JWK": {
 			jwk(t, k.ed.Public(), map[string]any{"d": url64(k.ed.Seed())}), "", "! must be the public key",
 		},
@@ -227,7 +227,7 @@ func TestKeyFiles(t *testing.T) {
 			}
 			require.NoError(t, err)
 			var got []string
-			for _, key := range store.files.Value() {
+			for _, key := range store.fileKeys() {
 				got = append(got, strings.TrimSuffix(key.algorithm+":"+key.id, ":"))
 			}
 			require.Equal(t, tt.want, strings.Join(got, " "))

@@ -21,7 +21,7 @@ import (
 type KeyFile struct {
 	Path string
 	// Algorithm is required of all keys in the file. By default, public keys determine their own
-	// algorithm and secrets are for HS256.
+	// algorithm, which is RS256 for RSA, and secrets are for HS256.
 	Algorithm string
 }
 
@@ -42,7 +42,8 @@ type KeyStoreOptions struct {
 // A KeyStore holds the keys that verify tokens. While [KeyStore.Run] runs, it reloads them when
 // they change. It is safe for concurrent use.
 type KeyStore struct {
-	files  *reload.Files[keySet]
+	// Each file is reloaded alone, so that a missing one does not keep the old keys of another.
+	files  []*reload.Files[keySet]
 	remote *remoteKeys // nil without a URL
 	logger *slog.Logger
 }
@@ -53,26 +54,16 @@ func OpenKeyStore(opts KeyStoreOptions) (*KeyStore, error) {
 		return nil, errors.New("auth: Files or JWKSURL must be set")
 	}
 	s := &KeyStore{logger: cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))}
-	paths := make([]string, len(opts.Files))
-	for i, file := range opts.Files {
-		paths[i] = file.Path
-	}
-	var err error
-	s.files, err = reload.Open("token keys", paths, func(contents [][]byte) (keySet, error) {
-		var all keySet
-		for i, content := range contents {
-			keys, err := parseKeys(content, opts.Files[i].Algorithm)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", paths[i], err)
-			}
-			all = append(all, keys...)
+	for _, file := range opts.Files {
+		parse := func(content []byte) (keySet, error) { return parseKeys(content, file.Algorithm) }
+		keys, err := reload.OpenKeys("token keys", file.Path, parse, keySet.within)
+		if err != nil {
+			return nil, err
 		}
-		return all, nil
-	})
-	if err != nil {
-		return nil, err
+		s.files = append(s.files, keys)
 	}
 	if opts.JWKSURL != "" {
+		var err error
 		client := cmp.Or(opts.Client, newJWKSClient(opts.RootCAs))
 		if s.remote, err = newRemoteKeys(opts.JWKSURL, client, s.logger); err != nil {
 			return nil, fmt.Errorf("URL of the JWK Set %w", err)
@@ -81,9 +72,16 @@ func OpenKeyStore(opts KeyStoreOptions) (*KeyStore, error) {
 	return s, nil
 }
 
+func (s *KeyStore) fileKeys() (keys keySet) {
+	for _, file := range s.files {
+		keys = append(keys, file.Value()...)
+	}
+	return keys
+}
+
 // find implements [keySource].
 func (s *KeyStore) find(ctx context.Context, kid string) ([]tokenKey, error) {
-	files := s.files.Value()
+	files := s.fileKeys()
 	keys, err := files.find(ctx, kid)
 	if err != nil || s.remote == nil || kid != "" && files.has(kid) {
 		return keys, err
@@ -95,11 +93,28 @@ func (s *KeyStore) find(ctx context.Context, kid string) ([]tokenKey, error) {
 	return slices.Concat(keys, fetched), err
 }
 
+// HasKey reports whether the key of an [Identity] still verifies tokens. It does not wait.
+func (s *KeyStore) HasKey(key uint64) bool {
+	for _, file := range s.files {
+		if file.Value().hasDigest(key) {
+			return true
+		}
+	}
+	if s.remote == nil {
+		return false
+	}
+	s.remote.mu.Lock()
+	defer s.remote.mu.Unlock()
+	return s.remote.keys.hasDigest(key)
+}
+
 // Run keeps the keys up to date until ctx ends.
 func (s *KeyStore) Run(ctx context.Context) {
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
-	tasks.Go(func() { s.files.Run(ctx, s.logger) })
+	for _, file := range s.files {
+		tasks.Go(func() { file.Run(ctx, s.logger) })
+	}
 	if s.remote != nil {
 		tasks.Go(func() { s.remote.run(ctx) })
 	}
@@ -110,9 +125,13 @@ func (s *KeyStore) Collector() prometheus.Collector { return meter.Reader(s.scra
 
 func (s *KeyStore) scrape(out meter.Scrape) {
 	bySource := out.Gauges("starling_auth_keys", "Keys that verify tokens, by source.", "source")
-	bySource(float64(len(s.files.Value())), "file")
+	bySource(float64(len(s.fileKeys())), "file")
+	var fileFailures uint64
+	for _, file := range s.files {
+		fileFailures += file.Failures()
+	}
 	out.Counter("starling_auth_key_file_failures_total",
-		"Failed attempts to read the key files. The previous keys remain valid.", float64(s.files.Failures()))
+		"Failed attempts to read the key files. Keys that were taken out of them have ended.", float64(fileFailures))
 	r := s.remote
 	if r == nil {
 		return

@@ -81,9 +81,17 @@ func TestRemoteKeys(t *testing.T) {
 	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodRS256, k.rsa, map[string]any{"kid": "two"})),
 		"the token names another key")
 
+	a, err := NewJWT(JWTOptions{Keys: s, Now: func() time.Time { return testNow }})
+	require.NoError(t, err)
+	connected, err := a.Renew(t.Context(), one)
+	require.NoError(t, err)
+	s.remote.update(t.Context())
+	require.True(t, s.HasKey(connected.Key))
+
 	body := set(next, "two")
 	server.body.Store(&body)
 	s.remote.update(t.Context())
+	require.False(t, s.HasKey(connected.Key))
 	require.NoError(t, verifies(t, s, signedBy(t, jwt.SigningMethodRS256, next.rsa, map[string]any{"kid": "two"})))
 	require.Error(t, verifies(t, s, one), "the key was removed")
 }
@@ -345,16 +353,47 @@ func TestKeyFileReload(t *testing.T) {
 	require.NoError(t, verifies(t, s, other))
 
 	require.NoError(t, os.WriteFile(a, []byte("short"), 0o600))
-	require.ErrorContains(t, reloadFiles(s.files), "at least 32 random bytes")
+	require.ErrorContains(t, reloadFiles(s.files[0]), "at least 32 random bytes")
 	require.NoError(t, verifies(t, s, old))
 	values := gather(t, s.Collector())
 	require.InDelta(t, 2, values["starling_auth_keys"], 0)
 	require.GreaterOrEqual(t, values["starling_auth_key_file_failures_total"], 1.0)
 	require.NoError(t, os.WriteFile(a, []byte(strings.Repeat("n", 32)), 0o600))
-	require.NoError(t, reloadFiles(s.files))
+	require.NoError(t, reloadFiles(s.files[0]))
 	require.Error(t, verifies(t, s, old))
 	require.NoError(t, verifies(t, s, other))
-	require.Len(t, s.files.Value(), 2)
+	require.Len(t, s.fileKeys(), 2)
+}
+
+func TestATypoOnlyEndsTheKeysThatAreGone(t *testing.T) {
+	k, dir := newTestKeys(t), t.TempDir()
+	rsaToken, edToken := signedBy(t, jwt.SigningMethodRS256, k.rsa, nil), signedBy(t, jwt.SigningMethodEdDSA, k.ed, nil)
+	rsaPEM, rsaJWK := pemOf("PUBLIC KEY", der(t, k.rsa.Public())), jwk(t, k.rsa.Public(), nil)
+	for before, after := range map[string]string{
+		rsaPEM + pemOf("PUBLIC KEY", der(t, k.ed.Public())):            rsaPEM + "-----BEGIN",
+		`{"keys":[` + rsaJWK + "," + jwk(t, k.ed.Public(), nil) + "]}": `{"keys":[` + rsaJWK + ",]}",
+	} {
+		path := filepath.Join(dir, "keys")
+		write(t, path, before)
+		s := fetchedOnce(t, KeyStoreOptions{Files: []KeyFile{{Path: path}}})
+		write(t, path, after)
+		require.Error(t, reloadFiles(s.files[0]))
+		require.NoError(t, verifies(t, s, edToken))
+		require.ErrorContains(t, reloadFiles(s.files[0]), "keys that it no longer has are refused")
+		require.Error(t, verifies(t, s, edToken))
+		require.NoError(t, verifies(t, s, rsaToken))
+	}
+
+	path := filepath.Join(dir, "api")
+	write(t, path, "shop "+firstAPIKey+"\nbilling "+secondAPIKey+" publish")
+	keys, err := OpenAPIKeys(path, nil)
+	require.NoError(t, err)
+	write(t, path, "# shop "+firstAPIKey+"\nbilling "+secondAPIKey+" pubilsh")
+	for range 2 {
+		require.Error(t, reloadFiles(keys.files))
+	}
+	require.Nil(t, keys.Check(firstAPIKey))
+	require.False(t, keys.Check(secondAPIKey).AllowsAll())
 }
 
 func TestKeyFilesWorkDuringAnOutage(t *testing.T) {
@@ -431,7 +470,7 @@ func TestRunKeepsKeysUpToDate(t *testing.T) {
 				Files: []KeyFile{{Path: tokenFile}}, JWKSURL: url, Client: provider, Logger: logger,
 			})
 			require.NoError(t, err)
-			keys, err := OpenAPIKeys([]string{apiFile}, logger)
+			keys, err := OpenAPIKeys(apiFile, logger)
 			require.NoError(t, err)
 			write(t, tokenFile, string(testSecret))
 			write(t, apiFile, "shop "+secondAPIKey)

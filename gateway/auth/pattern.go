@@ -22,7 +22,12 @@ type pattern struct {
 type section []part
 
 // A part is either a text or a placeholder for a claim.
-type part struct{ text, claim string }
+type part struct {
+	text, claim string
+	// isDelimited marks a placeholder whose value must not contain a colon, because only a colon
+	// says where it ends. Otherwise, ai:{sub}:* would give the member a the channels of a:b.
+	isDelimited bool
+}
 
 func parsePattern(text string) (pattern, error) {
 	switch {
@@ -46,7 +51,41 @@ func parsePattern(text string) (pattern, error) {
 	if stars := len(p.sections) - 1; stars > maxStars {
 		return pattern{}, fmt.Errorf("pattern must have at most %d stars, got %d", maxStars, stars)
 	}
+	p.markDelimited()
 	return p, nil
+}
+
+// markDelimited finds the placeholders that a colon separates from a later star or placeholder, or
+// from an earlier star.
+func (p pattern) markDelimited() {
+	isPlaceholder := func(x part) bool { return x.claim != "" }
+	for s, parts := range p.sections {
+		for i := range parts {
+			rest := parts[i+1:]
+			isRestVariable := s < len(p.sections)-1 || slices.ContainsFunc(rest, isPlaceholder)
+			endsAtColon := isRestVariable && len(rest) > 0 && strings.HasPrefix(rest[0].text, ":")
+			beginsAtColon := s > 0 && i > 0 && strings.HasSuffix(parts[i-1].text, ":")
+			parts[i].isDelimited = isPlaceholder(parts[i]) && (endsAtColon || beginsAtColon)
+		}
+	}
+}
+
+// ambiguousClaim returns the claim whose colon keeps the pattern from matching a channel, or "".
+func (p pattern) ambiguousClaim(channel string, who *Subject) (claim string) {
+	var lenient pattern
+	for _, parts := range p.sections {
+		parts = slices.Clone(parts)
+		for i, x := range parts {
+			if x.isDelimited && x.value(who) == "" {
+				claim, parts[i].isDelimited = x.claim, false
+			}
+		}
+		lenient.sections = append(lenient.sections, parts)
+	}
+	if claim == "" || !lenient.matches(channel, who) {
+		return ""
+	}
+	return claim
 }
 
 // literal returns the pattern that only matches one name, whatever characters that has.
@@ -158,7 +197,11 @@ func (x part) value(who *Subject) string {
 	if x.claim == "" {
 		return x.text
 	}
-	return who.placeholder(x.claim)
+	value := who.placeholder(x.claim)
+	if x.isDelimited && strings.Contains(value, ":") {
+		return ""
+	}
+	return value
 }
 
 func (parts section) cutPrefix(s string, who *Subject) (rest string, ok bool) {

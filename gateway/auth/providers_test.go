@@ -80,7 +80,7 @@ func TestIdentityProviders(t *testing.T) {
 			name: "Keycloak",
 			response: set(
 				other(fields{"alg": "RSA-OAEP", "use": "enc", "kid": "encryption", "x5c": x5c, "x5t": x5t, "x5t#S256": "x"}),
-				json.RawMessage(jwk(t, p384.Public(), fields{"alg": "ES384", "use": "sig", "kid": "P-384"})),
+				json.RawMessage(jwk(t, p384.Public(), fields{"alg": "ES384", "use": "sig", "kid": "secp256k1"})),
 				json.RawMessage(`{"kid":"448","kty":"OKP","alg":"EdDSA","use":"sig","crv":"Ed448","x":"AAAA"}`),
 				json.RawMessage(`{"kid":"later","kty":"AKP","alg":"ML-DSA-65","use":"sig","pub":"AAAA"}`),
 				other(fields{"alg": "PS256", "use": "sig", "kid": "PS256"}),
@@ -207,8 +207,8 @@ func TestUnusableResponses(t *testing.T) {
 		`{}`:          "it is empty",
 		`{"keys":[]}`: "it is empty",
 		`{"issuer":"https://id.example","jwks_uri":"https://id.example/keys"}`:   `use its jwks_uri, "https://id.example/keys"`,
-		`{"keys":[{"kty":"EC","crv":"P-384"}]}`:                                  `got "EC P-384"`,
-		`{"keys":[{"kty":"RSA","alg":"RS512"}]}`:                                 `got "RS512"`,
+		`{"keys":[{"kty":"EC","crv":"secp256k1"}]}`:                              `got "EC secp256k1"`,
+		`{"keys":[{"kty":"RSA","alg":"RSA-OAEP"}]}`:                              `got "RSA-OAEP"`,
 		`{"keys":[{"kty":"RSA","use":"enc"}]}`:                                   "use must be sig",
 		`{"keys":[{"kty":"oct","alg":"HS256","k":"` + url64(testSecret) + `"}]}`: "secrets must not be public",
 	} {

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -232,6 +233,36 @@ func (p *Permissions) Among(actions Action, channel string) Action {
 		}
 	}
 	return actions &^ missing
+}
+
+// CheckColons returns an error if a rule or the token would be about a channel, except that a claim
+// in its name contains a colon.
+func (p *Permissions) CheckColons(channel string) error {
+	if p.who == nil {
+		return nil
+	}
+	var claim string
+	for _, g := range p.who.grants {
+		claim = cmp.Or(claim, g.pattern.ambiguousClaim(channel, p.who))
+	}
+	for _, r := range p.rules {
+		for _, x := range r.patterns {
+			claim = cmp.Or(claim, x.ambiguousClaim(channel, p.who))
+		}
+	}
+	if claim == "" {
+		return nil
+	}
+	return fmt.Errorf(`{%s} must not contain ":" in this channel's name, or others could use it, too: `+
+		`replace it, such as with "." or "%%3A", in the token and the name`, claim)
+}
+
+// CheckColons is [Permissions.CheckColons] for a member without further claims. r may be nil.
+func (r *Rules) CheckColons(member, channel string) error {
+	if !strings.Contains(member, ":") {
+		return nil
+	}
+	return new(r.For(&Subject{member: member, verified: true})).CheckColons(channel)
 }
 
 // matches reports whether the rule is about a channel, whose signed prefix may be empty.

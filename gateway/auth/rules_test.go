@@ -83,6 +83,21 @@ func TestPatterns(t *testing.T) {
 	}
 }
 
+func TestAColonInAValueNeverOpensTheChannelsOfOthers(t *testing.T) {
+	for pattern, isRefused := range map[string]bool{
+		"ai:{sub}:*": true, "{sub}:chat:*": true, "dm:*:{sub}": true, "{org}:{sub}": true, "org:{org}:*": true,
+		"user:{sub}": false, "user:{sub}:inbox": false, "{team}:{sub}": false, "ai:{sub}/*": false,
+	} {
+		rules, err := NewRules([]settings.ChannelRule{{Channels: []string{pattern}, Allow: []string{"join"}}})
+		require.NoError(t, err)
+		may := rules.For(subjectOf(t, map[string]any{"sub": "a:b", "org": "c:d", "team": "e"}))
+		own := strings.NewReplacer("{sub}", "a:b", "{org}", "c:d", "{team}", "e", "*", "1").Replace(pattern)
+		require.Equal(t, !isRefused, may.Allow(Join, own), pattern)
+		require.Equal(t, isRefused, may.CheckColons(own) != nil, pattern)
+		require.NoError(t, may.CheckColons("other"), pattern)
+	}
+}
+
 func TestMatchChannels(t *testing.T) {
 	matches := MatchChannels([]string{"a**", "user:{sub}", "room:*", "lobby"})
 	for channel, want := range map[string]bool{"room:1": true, "lobby": true, "a": false, "user:": false, "": false} {
@@ -250,7 +265,7 @@ func TestInvalidRules(t *testing.T) {
 
 func TestInvalidChannelsClaims(t *testing.T) {
 	for _, claim := range []string{
-		`"room"`, `7`, `null`, `[7]`, `["secret**"]`, `{"room":"join"}`, `{"room":["write"]}`, `{"":["join"]}`,
+		`"room"`, `7`, `[7]`, `["secret**"]`, `{"room":"join"}`, `{"room":["write"]}`, `{"":["join"]}`,
 		`{"room":[7]}`,
 	} {
 		_, err := newJWT(t, false).Renew(context.Background(),

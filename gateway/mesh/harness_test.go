@@ -92,11 +92,9 @@ type cluster struct {
 	silence time.Duration
 	// versions, if set, are the link versions that each node supports.
 	versions link.VersionRange
-	// tooOld has the features of nodes that introduce themselves as an old release does.
-	tooOld map[string]uint64
-	addrs  map[string]netip.AddrPort
-	names  []string
-	conns  atomic.Int64
+	addrs    map[string]netip.AddrPort
+	names    []string
+	conns    atomic.Int64
 
 	mu    sync.Mutex
 	nodes map[string]*node
@@ -204,14 +202,11 @@ func (c *cluster) bootWith(cfg Config) *node {
 	}
 	opts := hub.Options{Grace: cfg.DisconnectGrace, TypingTTL: time.Minute, Replicator: n.mesh}
 	n.hub = newHub(cfg, opts)
-	if c.versions.Min > 0 || c.tooOld[cfg.Node] != 0 {
+	if c.versions.Min > 0 {
 		for _, r := range n.mesh.receivers {
 			r.Close()
 		}
 		n.mesh.self.Versions = c.versions
-		if c.tooOld[cfg.Node] != 0 {
-			n.mesh.self.Features, n.mesh.self.IsTooOld = c.tooOld[cfg.Node], nil
-		}
 		require.NoError(c.t, n.mesh.newReceivers())
 	}
 	require.NoError(c.t, n.mesh.Start(c.t.Context(), n.hub))

@@ -15,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
@@ -302,8 +301,6 @@ func TestStoredMessagesArrive(t *testing.T) {
 		nodes := c.start("a", "b")
 		c.awaitReplicas()
 		a, b := nodes[0], nodes[1]
-		changes, _ := a.mesh.peers.get(b.boot).Has(wire.FeatureChanges)
-		require.True(t, changes)
 		bob := b.join(t, "chat:1", "bob")
 		b.local.setLag(make(chan struct{}))
 		began := time.Now()
@@ -327,7 +324,7 @@ func TestLeaveSendsReadPositions(t *testing.T) {
 		c.edit = keepHistory(plenty)
 		nodes := c.start("a", "b")
 		awaitReady(t, nodes[1])
-		read := marks.Read{MID: "m", Position: message.Position{At: 1}}
+		read := marks.Read{MID: "m", At: 1}
 		readsOf(nodes[0].cfg).Move("ann", "chat:1", read)
 		nodes[0].mesh.peers.get(nodes[1].boot).Leaves() // so that it does not wait for memberlist
 		nodes[0].leave()

@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/mesh/discovery"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
@@ -114,7 +113,7 @@ func TestReadyWithAllMarks(t *testing.T) {
 			for i := range each {
 				renewalsOf(n.cfg).Move(fmt.Sprint(n.name, i), "", 1)
 				if reads := readsOf(n.cfg); reads != nil {
-					reads.Move(fmt.Sprint(n.name, i), "", marks.Read{Position: message.Position{At: 1}})
+					reads.Move(fmt.Sprint(n.name, i), "", marks.Read{At: 1})
 				}
 			}
 		}

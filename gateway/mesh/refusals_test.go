@@ -10,7 +10,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
-	"github.com/starling-realtime/starling/gateway/mesh/wire"
 )
 
 // serve makes a node accept clients, as its gateway does.
@@ -54,27 +53,6 @@ func TestMisconfiguredGatewayIsHeld(t *testing.T) {
 		nodes[0].kill()
 		awaitReady(t, c.boot("a"))
 		require.False(t, isReady(x.mesh))
-	})
-}
-
-// A gateway from before 570d626c would misunderstand the others. No link to it works, in either
-// direction, and a new gateway says why it waits until the old one has stopped.
-func TestTooOldGatewayIsRefused(t *testing.T) {
-	withCluster(t, "old new", func(t *testing.T, c *cluster) {
-		c.tooOld = map[string]uint64{"old": wire.Basics | wire.FeatureHistory}
-		c.versions, c.edit = link.SupportedVersions(), keepHistory(plenty)
-		cfg := c.config("old")
-		cfg.Join = nil
-		old := c.bootWith(cfg)
-		old.serve(t)
-		n := c.boot("new")
-		awaitRefused(t, n, link.ReasonVersion)
-		require.Regexp(t, `gateway "old" .* is too old .*: upgrade one release at a time`, n.mesh.Status().Waiting)
-		for _, p := range n.mesh.Status().Peers {
-			require.False(t, p.LinkedIn || p.LinkedOut)
-		}
-		old.kill()
-		awaitReady(t, n)
 	})
 }
 

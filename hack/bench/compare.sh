@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares Starling with Centrifugo, Socket.IO and Tinode: see hack/bench/compare/doc.go. If needed,
+# Compares Starling with Centrifugo, Socket.IO and Tinode: see bench/compare/doc.go. If needed,
 # Socket.IO is installed at a pinned version from npm, into the user's cache. Arguments are passed
 # on, for example:
 #   --centrifugo ~/bin/centrifugo --work rooms --rounds 5
@@ -13,11 +13,11 @@ ulimit -n "$(ulimit -Hn)"
 if [[ $* == *socketio* || $* != *-systems* ]]; then
   say "Installing Socket.IO"
   mkdir -p "$cache/socketio"
-  cp hack/bench/compare/socketio/* "$cache/socketio/"
+  cp bench/compare/socketio/* "$cache/socketio/"
   npm --prefix "$cache/socketio" install --no-audit --no-fund --silent
 fi
 
 make -s build-starling
-go build -o bin/compare ./hack/bench/compare
+go build -o bin/compare ./bench/compare
 say "compare $*"
 exec bin/compare --socketio "$cache/socketio" "$@"

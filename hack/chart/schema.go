@@ -32,9 +32,10 @@ func writeSchema(definition, out string) error {
 		"clusters": map[string]any{
 			"type": "object", "propertyNames": map[string]any{"pattern": clusterName}, "additionalProperties": cluster,
 		},
-		"labels": texts,
-		"keep":   map[string]any{"type": []string{"boolean", "null"}},
-		"global": map[string]any{"type": "object"},
+		"labels":  texts,
+		"keep":    map[string]any{"type": []string{"boolean", "null"}},
+		"enabled": map[string]any{"type": "boolean"}, // for the condition of a parent chart
+		"global":  map[string]any{"type": "object"},
 	})
 	schema["$schema"] = "http://json-schema.org/draft-07/schema#"
 	content, err := json.MarshalIndent(schema, "", "  ")

@@ -42,10 +42,10 @@ func fakeCI(t *testing.T, args ...string) *exec.Cmd {
 	home := t.TempDir()
 	scripts := map[string]string{
 		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo ${USER_ID:-0}",
-		"bin/go": "", "bin/apt-get": "", "bin/chromium": "",
+		"bin/go": "", "bin/apt-get": "", "bin/chromium": "", "bin/node": `[ -z "$OLD_NODE" ]`, "bin/npm": "",
 		"test/pusher/run.sh": "", "test/frameworks/run.sh": "",
 	}
-	for _, path := range []string{".ci/run", "hack/lib.sh"} {
+	for _, path := range []string{".ci/run", "hack/lib.sh", "hack/node.sh"} {
 		text, err := os.ReadFile("../../" + path)
 		require.NoError(t, err)
 		scripts[path] = string(text)
@@ -117,6 +117,16 @@ func TestAGroupRunsWithoutTheProgramsOfOthers(t *testing.T) {
 		out, err = withoutRoot(all...)
 		require.Error(t, err)
 		require.Regexp(t, `error: missing packages:.* pgbouncer`, out, "it would fail an hour later")
+	}
+}
+
+func TestAnOldNodeIsReplacedWithThatOfCondaForge(t *testing.T) {
+	for _, old := range []string{"", "1"} {
+		cmd := fakeCI(t, "lint")
+		cmd.Env = append(cmd.Env, "OLD_NODE="+old)
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		require.Equal(t, old != "", strings.Contains(string(out), "Installing nodejs=26"), "%s", out)
 	}
 }
 

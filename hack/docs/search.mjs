@@ -18,7 +18,7 @@ export const miniSearch = {
     boost: { title: 6, text: 1, titles: 2 },
     /** Puts guides before reference pages, which mention everything, and before those for contributors. */
     boostDocument(id) {
-      if (/\/(contributing|upgrades)\//.test(id)) return 0.2;
+      if (/\/contributing\//.test(id)) return 0.2;
       return /\/(configuration|metrics|protocol|http-api|reference|upgrades|index)\.html|\/#/.test(id) ? 0.3 : 1;
     },
   },

@@ -17,7 +17,7 @@ const ANSWERS = {
   "unread count": "messages",
   "rate limit": "limits",
   "direct messages": "rooms",
-  "rotate the API key": "typos",
+  "rotate the API key": "keys",
   "delete a user": "personal-data",
   "read receipts": "rooms",
   "how do I sign a token": "backends",

@@ -19,12 +19,10 @@ export function readSidebar(docs) {
 
 const linksOf = ({ link, items = [] }) => [link, ...items.flatMap(linksOf)];
 
-/** Returns an error message for each page that the sidebar lacks. Only upgrades.md lists those in upgrades/. */
+/** Returns an error message for each page that the sidebar lacks. */
 export function unlistedPages(docs, pages) {
   const listed = ["/README.md", ...readSidebar(docs).flatMap(linksOf)];
-  const read = (page) => readFileSync(join(docs, page), "utf8");
-  const isOlderUpgrade = (page) => page.startsWith("upgrades/") && read("upgrades.md").includes(`](${page})`);
   return pages
-    .filter((page) => !listed.includes(`/${page}`) && !isOlderUpgrade(page))
+    .filter((page) => !listed.includes(`/${page}`))
     .map((page) => `docs/${page}: must have its own line in docs/README.md`);
 }

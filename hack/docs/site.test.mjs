@@ -11,12 +11,9 @@ import { REPOSITORY } from "./links.mjs";
 const FILES = {
   "main.go": "",
   "docs/README.md":
-    "# Manual\n\n## Start\n\n- [Chat](build-a-chat.md)\n  - [Vue](tutorial/vue.md)\n- [Up](upgrades.md)\n",
+    "# Manual\n\n## Start\n\n- [Chat](build-a-chat.md)\n  - [Vue](tutorial/vue.md)\n",
   "docs/build-a-chat.md": "# Chat\n\n## 2 rooms' `spec.pod`\n\n**Use**\n`{{ user }}` in user:{sub}\n",
   "docs/forgotten.md": "# Forgotten\n",
-  "docs/upgrades.md": "# Upgrades\n\n[Old](upgrades/old.md)\n",
-  "docs/upgrades/old.md": "# Old\n",
-  "docs/upgrades/forgotten.md": "# Forgotten\n",
   "docs/tutorial/vue.md": `# Vue
 
 Good: [a](../build-a-chat.md#2-rooms-specpod) [b](#vue) [c](../README.md#start) [d](../../main.go)
@@ -45,7 +42,6 @@ test("the build fails for an unlisted page, and for links to a missing page, anc
     [...new Set(build.stderr.match(/^docs\/.*/gm))],
     [
       "docs/forgotten.md: must have its own line in docs/README.md",
-      "docs/upgrades/forgotten.md: must have its own line in docs/README.md",
       "docs/tutorial/vue.md: broken link: /starling/tutorial/gone.html",
       "docs/tutorial/vue.md: broken link: /starling/build-a-chat.html#gone",
       "docs/tutorial/vue.md: broken link: #gone",

@@ -5,9 +5,11 @@
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import postcss from "postcss";
-import ts from "typescript";
+import { isIdentifier, isPropertyAccessExpression, isTypeNode } from "typescript/ast";
+import { API } from "typescript/sync";
 
 process.chdir(fileURLToPath(new URL("../../", import.meta.url)));
 const { api, css, javascript } = createRequire(import.meta.url)("@mdn/browser-compat-data");
@@ -25,6 +27,8 @@ const OPTIONAL = [
   "contain-intrinsic-size", "field-sizing", "Element.checkVisibility", "DataTransferItem.webkitGetAsEntry",
   // These adjust something that such a browser does not have.
   "cursor", "interactivity", "overflow-anchor", "resize", "-webkit-tap-highlight-color",
+  // Only Safari on a Mac lacks these, which has no touch screen.
+  "Touch.clientX", "Touch.clientY",
   // These only improve the looks.
   "scrollbar-width", "CanvasRenderingContext2D.imageSmoothingQuality",
 ];
@@ -74,21 +78,20 @@ function checkStyles(file) {
   });
 }
 
-function checkScripts(folder) {
-  const { config } = ts.readConfigFile(`${folder}/tsconfig.json`, ts.sys.readFile);
-  const { fileNames, options } = ts.parseJsonConfigFileContent(config, ts.sys, folder);
-  const program = ts.createProgram(fileNames, options);
-  const checker = program.getTypeChecker();
+function checkScripts(compiler, folder) {
+  const { fileNames, options } = compiler.parseConfigFile(resolve(folder, "tsconfig.json"));
+  const program = compiler.createProgram(fileNames, options);
+  const { checker } = program.getProject();
   const entryOf = (name) => api[name] ?? javascript.builtins[name] ?? javascript.builtins.Intl[name];
-  const namesOf = (type) => (type.isUnionOrIntersection() ? type.types.flatMap(namesOf)
-    : [type.symbol?.name, ...(type.target ?? type).getBaseTypes()?.flatMap(namesOf) ?? []]);
+  const namesOf = (type) => (type.isUnionType() || type.isIntersectionType() ? type.getTypes().flatMap(namesOf)
+    : [type.getSymbol()?.name, ...(type.isTypeReference() ? type.getTarget() : type).getBaseTypes()?.flatMap(namesOf) ?? []]);
 
   function visit(node) {
-    ts.forEachChild(node, (child) => void (ts.isTypeNode(child) || visit(child)));
-    const declaration = ts.isIdentifier(node) && checker.getSymbolAtLocation(node)?.declarations?.[0];
+    node.forEachChild((child) => void (isTypeNode(child) || visit(child)));
+    const declaration = isIdentifier(node) && checker.getSymbolAtLocation(node)?.declarations[0]?.resolve();
     if (!declaration || !program.isSourceFileDefaultLibrary(declaration.getSourceFile())) return;
-    const [where, name] = [node.getSourceFile().fileName, node.text];
-    if (!ts.isPropertyAccessExpression(node.parent) || node.parent.name !== node) {
+    const [where, name] = [relative(".", node.getSourceFile().fileName), node.text];
+    if (!isPropertyAccessExpression(node.parent) || node.parent.name !== node) {
       return check(where, name, entryOf(name) ?? api.Window[name]);
     }
     // MDN lists a member under its class. TypeScript may declare it in a mixin, or in a constructor's type.
@@ -104,7 +107,9 @@ function checkScripts(folder) {
 }
 
 for (const file of ["client/ui/dist/styles.css", "client/ui/src/elements/host.css"]) checkStyles(file);
-for (const folder of ["client/js", "client/ui"]) checkScripts(folder);
+const compiler = new API();
+for (const folder of ["client/js", "client/ui"]) checkScripts(compiler, folder);
+compiler.close();
 if (problems.size > 0) {
   console.error([...problems].join("\n"));
   console.error("error: use something older, or add a fallback and name it in hack/lint/browsers.mjs");

@@ -1,6 +1,6 @@
 module github.com/starling-realtime/starling/hack/tools/setup-envtest
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/controller-runtime/tools/setup-envtest
 
@@ -13,6 +13,6 @@ require (
 	go.uber.org/zap v1.27.0 // indirect
 	go.yaml.in/yaml/v2 v2.4.4 // indirect
 	golang.org/x/text v0.40.0 // indirect
-	sigs.k8s.io/controller-runtime/tools/setup-envtest v0.25.1 // indirect
+	sigs.k8s.io/controller-runtime/tools/setup-envtest v0.25.3 // indirect
 	sigs.k8s.io/yaml v1.6.0 // indirect
 )

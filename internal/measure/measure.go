@@ -15,8 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/internal/bench/proc"
 	"github.com/starling-realtime/starling/internal/postgrestest"
+	"github.com/starling-realtime/starling/internal/proc"
 )
 
 // Database starts PostgreSQL with its default settings. Without MEASURE=1, it skips the test.
@@ -31,7 +31,7 @@ func Database(t *testing.T) *postgrestest.Server {
 }
 
 // DatabaseCPU returns the CPU time that all processes of a server have used.
-func DatabaseCPU(t *testing.T, db *postgrestest.Server) time.Duration {
+func DatabaseCPU(t testing.TB, db *postgrestest.Server) time.Duration {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(db.Data, "postmaster.pid"))
 	require.NoError(t, err)

@@ -26,7 +26,7 @@ import (
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/resources"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // A cluster is a RealtimeCluster called chat in a namespace of its own. It plays the Deployment

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/client"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // busyCluster has a bit of everything that the dashboard shows.
@@ -23,7 +23,7 @@ func busyCluster(t *testing.T, w *world) {
 	checks, key := checksSpec(t, http.StatusOK)
 	c := w.cluster(t, "busy", "{auth: {type: Anonymous}, capacity: {acceptPerSecond: 20, connectionsPerMember: 5}, "+
 		archiveSpec+", "+checks+"}")
-	c.start(2, secretFile(t, "db", "no URL", "hook", key))
+	c.start(2, secretFile(t, "db", unusableURL, "hook", key))
 	c.awaitReady(2)
 	c.patch(`{"spec":{"replicas":3}}`)
 	ann := connect(t, c.gateways[0], "ann")

@@ -29,10 +29,10 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/drain/rebalance"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/freeport"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -202,9 +202,12 @@ func frozen(t *testing.T, w *world) {
 	w.fires(t, "StarlingClusterFault", "namespace=frozen", "cluster=chat", "reason=GatewayLost")
 }
 
+// unusableURL lets a gateway start, but never connect.
+const unusableURL = "postgres://db/chat?sslmode=verify-full&sslrootcert=/none"
+
 func brokenArchive(t *testing.T, w *world) {
 	c := w.cluster(t, "archive", "{auth: {type: Anonymous}, "+archiveSpec+"}")
-	c.start(1, secretFile(t, "db", "no URL"))
+	c.start(1, secretFile(t, "db", unusableURL))
 	c.awaitReady(1)
 	channel, err := connect(t, c.gateways[0], "ann").Join(t.Context(), "kept", client.JoinOptions{})
 	require.NoError(t, err)

@@ -21,8 +21,8 @@ import (
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/resources"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/internal/freeport"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 // A prometheus is a running Prometheus.

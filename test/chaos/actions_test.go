@@ -120,7 +120,7 @@ func (m *member) enter() bool {
 	g, joins := m.gateway(), map[string]*join{}
 	m.conn = m.connect(g, m.name, func(e event) { m.receive(joins[e.Channel], e) })
 	for _, r := range m.rooms {
-		j := &join{view: view{source: fromJoin}, limit: 1 + m.rand.IntN(60)}
+		j := &join{source: fromJoin, limit: 1 + m.rand.IntN(60)}
 		j.who, j.sent, j.born = fmt.Sprintf("the connection of %s to %s", m.name, g.Name), m.now(), moment(g.born.Load())
 		request := object{"channel": r.channel, "presence": "none", "limit": j.limit}
 		m.mu.Lock()
@@ -195,7 +195,7 @@ func (m *member) leaveAndReturn(*room) {
 
 // begin records the start of a request, and end its answer.
 func (m *member) begin(verb, via string, x *message) *op {
-	return &op{verb: verb, who: m.name, via: via, message: x, span: span{sent: m.now()}}
+	return &op{verb: verb, who: m.name, via: via, message: x, sent: m.now()}
 }
 
 func (m *member) end(o *op, answer reply) {
@@ -464,7 +464,7 @@ func (c *cluster) pageOverHTTP(r *room, g *gateway, limit, pages int, deleted bo
 
 // walk records pages, from the latest one backwards, as one list.
 func (c *cluster) walk(r *room, g *gateway, pages int, load func(cursor string) reply) *view {
-	v := &view{who: "a list from " + g.Name, span: span{sent: c.now()}}
+	v := &view{who: "a list from " + g.Name, sent: c.now()}
 	for cursor := ""; pages > 0 && !v.whole; pages-- {
 		answer := load(cursor)
 		if answer.Code != "" {

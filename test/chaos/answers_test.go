@@ -44,7 +44,7 @@ func endsFrom(t moment) moment { return t + lease + 2*time.Second }
 // write streams an answer through any gateways. Then it ends it, has it stopped or deleted, or goes
 // away as a killed backend does.
 func (m *member) write(*room) {
-	a := &answer{channel: fmt.Sprint("kept:answer-", m.ids.Add(1)), span: span{sent: m.now()}}
+	a := &answer{channel: fmt.Sprint("kept:answer-", m.ids.Add(1)), sent: m.now()}
 	a.watcher = m.connect(m.gateway(), m.name, func(e event) {
 		a.mu.Lock()
 		defer a.mu.Unlock()

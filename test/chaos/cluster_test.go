@@ -21,8 +21,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/internal/freeport"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 const (

@@ -38,7 +38,8 @@ var excuses = []struct {
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The latest unread notices can arrive again"},
 	{(*model).removedLate, "failures.md", "later messages from SQL, which are only held back for 2.5 s"},
-	{(*episode).mayHaveLostCommits, "failures.md", "Recent membership changes are undone"},
+	{(*episode).mayHaveLostCommits, "failures.md", "Recent additions are undone"},
+	{(*episode).mayHaveLostCommits, "failures.md", "They can't repeat a change in SQL that they have not seen yet"},
 	{(*episode).mayHaveLostCommits, "failures.md", "just cleared, or read in a thread, can be unread again"},
 }
 
@@ -262,6 +263,6 @@ func (m *model) noticedAgain(s span) bool {
 // removedLate: the outbox does not wait long for a gateway that does not answer.
 func (m *model) removedLate(s span) bool { return m.harmed(split, s.sent, s.answered) }
 
-// mayHaveLostCommits: a failover since some moment can have undone a change of a membership, or
-// the reading of a mention.
+// mayHaveLostCommits: a failover since some moment can have undone an addition, a removal in SQL,
+// or the reading of a mention.
 func (e *episode) mayHaveLostCommits(since moment) bool { return moment(e.failedOver.Load()) >= since }

@@ -44,7 +44,8 @@ type guest struct {
 	since  moment // when it connected
 	inbox  map[string]inboxEntry
 	// removed says since when the guest surely has no membership, by channel.
-	removed map[string]moment
+	removed      map[string]moment
+	removedInSQL map[string]bool
 	// isResident is set if it belongs to all kept rooms all along.
 	isResident bool
 	// reads are its requests that clear mentions, by channel. lastRemoval says when it sent the last
@@ -70,6 +71,7 @@ func newGuest(e *episode, n, index int) *guest {
 		episode: e, name: fmt.Sprint(guestPrefix, n, "-", index), gateway: e.gateways[index%len(e.gateways)],
 		sql: database{url: e.sql.url}, reads: map[string][]*op{}, lastRemoval: map[string]moment{},
 		rand: rand.New(rand.NewPCG(e.report.seed+1, uint64(n*memberCount+index))), removed: map[string]moment{},
+		removedInSQL: map[string]bool{},
 	}
 	for _, r := range e.rooms {
 		g.removed[r.channel] = e.now()
@@ -150,7 +152,8 @@ func (g *guest) probeRemoval(via *gateway) {
 		return
 	}
 	removed.ask("leave", object{"channel": channel}) // its answer follows the message
-	if !g.mayHaveLostCommits(begin) && (via != nil || !g.snapshot().removedLate(span{begin, g.now()})) {
+	mayBeUndone := (via == nil || g.report.isSeveral.Load()) && g.mayHaveLostCommits(begin)
+	if !mayBeUndone && (via != nil || !g.snapshot().removedLate(span{begin, g.now()})) {
 		g.judge(noLateMessage).that(!leaked.Load(), nil, "at %s, %s got a message in %s", seconds(g.now()), member, channel)
 	}
 }
@@ -161,14 +164,14 @@ func (g *guest) change(channel string, add bool) {
 		method, function = "PUT", "add_member"
 	}
 	call := fmt.Sprintf("SELECT starling.%s('%s', '%s')", function, channel, g.name)
-	var ok bool
+	var ok, inSQL bool
 	sent := g.now()
 	switch g.rand.IntN(3) {
 	case 0:
 		g.sql.try("BEGIN; " + call + "; ROLLBACK")
 		return
 	case 1:
-		ok = g.sql.try(call)
+		ok, inSQL = g.sql.try(call), true
 	default:
 		ok = g.api(g.gateway, method, "channels/"+channel+"/memberships/"+g.name, "", nil).outcome() == done
 	}
@@ -180,7 +183,7 @@ func (g *guest) change(channel string, add bool) {
 	} else if add && since != never {
 		delete(g.removed, channel)
 	} else if !add && ok && !wasRemoved {
-		g.removed[channel] = g.now()
+		g.removed[channel], g.removedInSQL[channel] = g.now(), inSQL
 	}
 }
 
@@ -190,7 +193,9 @@ func (g *guest) join(channel string) {
 		defer g.mu.Unlock()
 		g.joined[channel] = g.joined[channel] || answer.Code == ""
 	})()
-	if since, isRemoved := g.removed[channel]; isRemoved && since != never && !g.mayHaveLostCommits(since) {
+	since, isRemoved := g.removed[channel]
+	mayBeUndone := (g.removedInSQL[channel] || g.report.isSeveral.Load()) && g.mayHaveLostCommits(since)
+	if isRemoved && since != never && !mayBeUndone {
 		g.judge(onlyMembers).that(answer.Code != "", nil, "at %s, %s has joined %s, without a membership since %s",
 			seconds(g.now()), g.name, channel, seconds(since))
 	}

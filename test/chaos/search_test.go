@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/words"
+	"github.com/starling-realtime/starling/gateway/words"
 )
 
 // searchesAreRight is a promise of docs/search.md, which is checked at the end of an episode.

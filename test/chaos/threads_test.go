@@ -53,7 +53,7 @@ func (m *member) pageAround(r *room) {
 	if target == nil {
 		return
 	}
-	v := &view{who: "a list around " + target.message.text + " from " + g.Name, span: span{sent: m.now()}}
+	v := &view{who: "a list around " + target.message.text + " from " + g.Name, sent: m.now()}
 	for query := "around=" + target.mid; query != ""; {
 		answer := m.api(g, "GET", fmt.Sprintf("channels/%s/history?limit=%d&deleted=true&%s",
 			r.channel, 1+m.rand.IntN(40), query), "", nil)

@@ -50,7 +50,7 @@ func (m *member) lookUp(g *gateway, x *message, mid string) {
 // readTable records the rows of a room that meet a condition: all, or only those of one message. It
 // returns nil if the table cannot be read.
 func (c *cluster) readTable(sql *database, r *room, condition string, only *message) *view {
-	v := &view{who: "the table", source: fromTable, span: span{sent: c.now()}, whole: true, only: only}
+	v := &view{who: "the table", source: fromTable, sent: c.now(), whole: true, only: only}
 	rows, ok := sql.query(`SELECT mid, sender, payload, rev, (extract(epoch FROM at) * 1000)::bigint, about
 		FROM starling.messages WHERE channel = '` + r.channel + "' AND (" + condition + ") ORDER BY at, boot, number")
 	if !ok {

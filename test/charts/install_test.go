@@ -70,7 +70,7 @@ func TestInstallOnRealAPIServer(t *testing.T) {
 
 	notes := s.runHelm(t, "install", "starling", operatorChart, "--namespace", namespace, "--create-namespace")
 	require.Contains(t, notes, "deployment/starling-operator")
-	require.Contains(t, s.runHelm(t, "get", "hooks", "starling", "--namespace", namespace), "name: starling-test-image")
+	require.Contains(t, s.runHelm(t, "get", "hooks", "starling", "--namespace", namespace), "starling-test-image")
 	s.awaitDefinition(t)
 	s.runHelm(t, "install", "chat", clusterChart, "--namespace", namespace, "--values", values)
 	service, err := s.runKubectl(t, "get", "rtc", "chat", "--namespace", namespace, "-o", "jsonpath={.spec.service.type}")

@@ -66,22 +66,6 @@ func TestReleasesKeepTheNumberOfGateways(t *testing.T) {
 	require.ErrorContains(t, err, "not found")
 }
 
-// An operator from before the annotation realtime.starling.dev/replicas would start two gateways.
-func TestOldOperatorGetsTheField(t *testing.T) {
-	s := startServer(t)
-	s.runHelm(t, "install", "starling", operatorChart, "--namespace", namespace, "--create-namespace")
-	s.awaitDefinition(t)
-	_, err := s.runKubectl(t, "apply", "-f", "../../config/samples/realtimecluster.yaml")
-	require.NoError(t, err)
-	_, err = s.runKubectl(t, "patch", "rtc/chat", "--subresource=status", "--type=merge", "-p", `{"status":{"selector":"a"}}`)
-	require.NoError(t, err)
-	s.runHelm(t, "install", "web", clusterChart, "--namespace", "default",
-		"--set", "clusters.web.spec.replicas=5,clusters.web.spec.auth.type=Anonymous")
-	replicas, err := s.runKubectl(t, "get", "rtc/web", "-o", "jsonpath={.spec.replicas}")
-	require.NoError(t, err)
-	require.Equal(t, "5", replicas)
-}
-
 func TestHelmWaitsForTheRollout(t *testing.T) {
 	s := startServer(t)
 	s.runHelm(t, "install", "starling", operatorChart, "--namespace", namespace, "--create-namespace")

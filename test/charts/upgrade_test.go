@@ -36,7 +36,7 @@ func TestUpgradeAddsFields(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "true", demo)
 
-	// As before spec.pod.
+	// An upgrade that skips releases must not erase fields silently.
 	_, err = s.runKubectl(t, "patch", "crd", "realtimeclusters.realtime.starling.dev", "--type=json", "--patch", `[{
 		"op": "add", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/gateway", "value": {"type": "object"}}]`)
 	require.NoError(t, err)
@@ -67,7 +67,8 @@ func TestRollbackKeepsFieldsInUse(t *testing.T) {
 		return err == nil
 	}, patience, time.Second, "the API server must accept the new fields")
 	kubectl("patch", "rtc", "chat", "--type=merge", "--patch",
-		`{"spec": {"drain": {"window": "2m"}, "pod": {"sidecars": [{"name": "proxy", "image": "proxy"}]}}}`)
+		`{"spec": {"auth": {"rules": [{"channels": ["*"], "allow": ["edit"]}]},
+			"drain": {"window": "2m"}, "pod": {"sidecars": [{"name": "proxy", "image": "proxy"}]}}}`)
 	require.Eventually(t, func() bool {
 		return strings.Contains(kubectl("get", "serviceaccounts", "--namespace", namespace, "-o", "json"), "window = 2m")
 	}, patience, time.Second, "%s", logged)

@@ -142,6 +142,47 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 	}
 }
 
+// The parent's release and namespace are numbers, and it passes labels that Helm sets, too.
+func TestChartsWorkInsideOtherCharts(t *testing.T) {
+	parent := t.TempDir()
+	for _, chart := range []string{operatorChart, clusterChart} {
+		require.NoError(t, os.CopyFS(filepath.Join(parent, "charts", filepath.Base(chart)), os.DirFS(chart)))
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(parent, "Chart.yaml"), []byte(`{apiVersion: v2, name: app, version: 1.0.0,
+		dependencies: [{name: starling, version: "*", condition: starling.enabled},
+			{name: starling-cluster, version: "*", condition: starling-cluster.enabled}]}`), 0o600))
+	const labels = `{app.kubernetes.io/instance: shop, app.kubernetes.io/managed-by: Helm, helm.sh/chart: app-1.0.0}`
+	require.NoError(t, os.WriteFile(filepath.Join(parent, "values.yaml"), []byte(`
+starling:
+  enabled: true
+  podLabels: `+labels+`
+  podDisruptionBudget: {enabled: true}
+  monitoring: {labels: `+labels+`, prometheusRule: {enabled: true}, dashboard: {enabled: true}}
+starling-cluster: {enabled: true, labels: `+labels+`, clusters: {"no": {spec: {auth: {type: Anonymous}}}}}`), 0o600))
+	rendered := func(flags ...string) []byte {
+		out, err := output(t, program(t, "HELM"), append([]string{"template", "42", parent, "--namespace", "1234"}, flags...)...)
+		require.NoError(t, err)
+		return out
+	}
+	out := rendered()
+	require.Empty(t, regexp.MustCompile(`(?m)^.*(name|namespace|instance): \d+$`).FindAllString(string(out), -1))
+	all := parse(t, out) // which refuses a label that is there twice
+	require.Equal(t, "shop", all["RealtimeCluster/1234/no"].GetLabels()["app.kubernetes.io/instance"])
+	require.Contains(t, all, "Service/1234/s42-starling-operator-metrics")
+	require.Empty(t, parse(t, rendered("--set", "starling.enabled=false,starling-cluster.enabled=false")))
+}
+
+func TestTheOperatorsOwnTolerationsWin(t *testing.T) {
+	for values, want := range map[string]int{
+		"": 2, "{key: spot, operator: Exists}": 2, "{key: node.kubernetes.io/unreachable, operator: Exists}": 1,
+		"{operator: Exists}": 0,
+	} {
+		out, err := template(t, operatorChart, "tolerations: ["+values+"]", "--show-only", "templates/deployment.yaml")
+		require.NoError(t, err)
+		require.Equal(t, want, strings.Count(string(out), "tolerationSeconds: 30"), values)
+	}
+}
+
 func TestOldKubernetesIsRejected(t *testing.T) {
 	for _, chart := range []string{operatorChart, clusterChart} {
 		_, err := template(t, chart, "", "--kube-version", "1.29.0")

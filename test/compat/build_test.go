@@ -94,15 +94,11 @@ func (r release) extractTo(t *testing.T, folder string) string {
 	}
 }
 
-// needsJavaScript builds today's client unless it is up to date, and returns a Node.js that can run
-// AI chats.
-func needsJavaScript(t *testing.T) (node string) {
+// needsPython returns a Python with the package's libraries.
+func needsPython(t *testing.T) string {
 	t.Helper()
-	needsPackage(t, "js")
 	needsProgram(t, "micromamba")
-	return once(t, "node", func(string) string {
-		return locate(t, `. hack/node.sh; need_node_22 "AI chats"; command -v node`)
-	})
+	return locate(t, `. hack/lib.sh; echo "$(python_tools)/python"`)
 }
 
 // needsPackage builds today's package in client/NAME, unless it is up to date.
@@ -122,8 +118,10 @@ func needsPackage(t *testing.T, name string) {
 func (r release) client(t *testing.T) string {
 	t.Helper()
 	return once(t, string(r)+"/client/js", func(string) string {
+		needsPackage(t, "js") // its tools build the release's, too
 		folder := r.source(t) + "/client/js"
-		buildJavaScript(t, folder)
+		link(t, root+"/client/js/node_modules", folder+"/node_modules")
+		run(t, folder, "node", "scripts/build.mjs")
 		return folder
 	})
 }
@@ -139,14 +137,6 @@ func (r release) cli(t *testing.T) string {
 		run(t, r.source(t), "bash", "-ec", ". hack/node.sh; build_client client/cli")
 		return folder
 	})
-}
-
-// buildJavaScript builds an earlier client with the tools of today's.
-func buildJavaScript(t *testing.T, client string) {
-	t.Helper()
-	needsPackage(t, "js")
-	link(t, root+"/client/js/node_modules", client+"/node_modules")
-	run(t, client, "node", "scripts/build.mjs")
 }
 
 // link creates a symbolic link to a target.

@@ -16,9 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -57,6 +57,7 @@ func newCluster(t *testing.T, db *postgrestest.Server, flags ...string) *cluster
 	c.flags = slices.Concat([]string{
 		"--cluster=chat", "--secrets=" + c.folder, "--mesh-key-file=" + c.folder + "/mesh",
 		"--set=auth={type: JWT, jwt: {keys: [{name: a, secretRef: {name: test, key: jwt}}]}}",
+		`--set=auth.rules=[{channels: ["*"], allow: [join, publish, presence, typing, history], to: {type: Everyone}}]`,
 		"--set=auth.apiKeysSecretRef={name: test, key: api}",
 		"--set=history.rules=[" + rules + "]",
 		"--set=drain={deregister: 0s, window: 1s}", "--set=rebalance.policy=\"Off\"",

@@ -8,7 +8,7 @@ func TestDevFolder(t *testing.T) {
 	t.Parallel()
 	needsPackage(t, "cli")
 	today, now := absolute(t, root), build(t, root, "starling")
-	eachSince(t, firstWithRoles, func(t *testing.T, r release) {
+	eachBuilt(t, firstWithRoles, func(t *testing.T, r release) {
 		run(t, r.cli(t), "node", today+"/test/compat/testdata/dev.mjs",
 			build(t, r.source(t), "starling"), today+"/client/cli/bin/starling.js", now)
 	})

@@ -1,7 +1,10 @@
-// Package compat compares this version of Starling with those that count as released, and fails
-// if something that users rely on is gone or different. See docs/upgrades.md.
+// Package compat tests what docs/upgrades.md promises:
 //
-// The differences that were accepted are in accepted.yaml, each with a reason. Comparisons that
-// compile or run programs only run with `make check-compat`, and those of earlier releases than the
-// latest only with RELEASES=all.
+//   - A program that follows the manual of the latest release keeps working.
+//   - The data of all releases opens whole.
+//   - Gateways of the latest release can be upgraded and rolled back, and its clients work with
+//     today's gateways.
+//
+// Tests that compile or run programs only run with `make check-compat`. RELEASES=all adds those
+// that let earlier releases write their data, and runs the example chats in a browser.
 package compat

@@ -1,9 +1,6 @@
 package compat
 
 import (
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,21 +11,29 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// TestPages compares the attributes, properties, events, slots and parts of the elements in a
-// browser. Today's code must also continue what the release's has left in the browser's storage.
+// TestPages checks that today's code continues what a release has left in the browser's storage.
+// It also compares the elements' attributes, properties, events, slots and parts that pages show.
 func TestPages(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	needsPackage(t, "js")
 	chromium := needsChromium(t)
-	eachSince(t, firstWithFiles, func(t *testing.T, r release) {
+	eachBuilt(t, firstWithFiles, func(t *testing.T, r release) {
 		r.client(t)
 		c := newCluster(t, postgrestest.Start(t), append(slices.Clone(withFiles), `--set=auth.allowedOrigins=["*"]`)...)
 		c.start(t, "new", build(t, root, "starling"))
 		var offered struct{ Before, Now []string }
 		runJSON(t, &offered, "", "env", "CHROMIUM="+chromium,
 			"node", "testdata/pages.mjs", r.source(t), absolute(t, root), c.gateways[0].Address(), secret)
-		r.check(t, "elements", missing(set(offered.Before), set(offered.Now)))
+		if r != latest {
+			return
+		}
+		inManual := shown(t)
+		offered.Before = slices.DeleteFunc(offered.Before, func(line string) bool {
+			name := line[strings.LastIndexAny(line, " .")+1:]
+			return !inManual[name] && name != "cancelable"
+		})
+		check(t, "elements", missing(set(offered.Before), set(offered.Now)))
 		require.Subset(t, offered.Before, []string{
 			"starling-chat attribute token-url", "starling-badge property whileHidden", "part launcher",
 			"starling-chat slot signed-out", "event starling-toggle detail.open",
@@ -52,29 +57,4 @@ func set(names []string) map[string]string {
 		out[name] = ""
 	}
 	return out
-}
-
-func TestCSSVariables(t *testing.T) {
-	needsCompat(t)
-	t.Parallel()
-	eachSince(t, firstWithRoles, func(t *testing.T, r release) {
-		r.check(t, "CSS variables", missing(cssVariables(t, r.source(t)), cssVariables(t, root)))
-	})
-}
-
-// cssVariables returns those that the styles of the components and the elements use.
-func cssVariables(t *testing.T, folder string) map[string]string {
-	t.Helper()
-	files, err := filepath.Glob(folder + "/client/ui/src/*/*.css")
-	require.NoError(t, err)
-	found := map[string]string{}
-	for _, file := range files {
-		styles, err := os.ReadFile(file)
-		require.NoError(t, err)
-		for _, name := range regexp.MustCompile(`--starling-[a-z-]+`).FindAll(styles, -1) {
-			found[string(name)] = ""
-		}
-	}
-	require.Contains(t, found, "--starling-accent")
-	return found
 }

@@ -3,7 +3,6 @@ package compat
 import (
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -23,7 +22,7 @@ var withFiles = []string{
 }
 
 // testFiles lets each release fill a room, and be the one that writes the tables and the index.
-// Both must show the same of both rooms, except that a search in the other's index is partial.
+// Both must show the same of both rooms.
 func testFiles(t *testing.T, before, now string) {
 	t.Parallel()
 	c := newCluster(t, postgrestest.Start(t), withFiles...)
@@ -37,8 +36,6 @@ func testFiles(t *testing.T, before, now string) {
 		for _, room := range rooms {
 			eventually(t, func() error {
 				old, today := showRoom(t, first, room), showRoom(t, second, room)
-				maps.DeleteFunc(old, isSearch)
-				maps.DeleteFunc(today, isSearch)
 				if next.program == before {
 					old, today = today, old
 				}
@@ -52,8 +49,6 @@ func testFiles(t *testing.T, before, now string) {
 		}
 	}
 }
-
-func isSearch(key string, _ any) bool { return strings.Contains(key, " search?") }
 
 // awaitIndex waits until a gateway's own release has indexed a room of fillRoom.
 func awaitIndex(t *testing.T, g *gateway, room string) {

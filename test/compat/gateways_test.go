@@ -23,7 +23,6 @@ func TestGateways(t *testing.T) {
 	t.Run("rooms and open messages", func(t *testing.T) { testRooms(t, before, now) })
 	t.Run("mentions, files and search", func(t *testing.T) { testFiles(t, before, now) })
 	t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
-	t.Run("migration", func(t *testing.T) { testMigration(t, before, now) })
 }
 
 // TestOffsetsOfVersion1 stops a cluster of the last release that has issued them, and returns with
@@ -114,7 +113,7 @@ func (u *upgrade) use(t *testing.T) {
 	t.Logf("gateways: %s and %s", u.gateways[0].Name, u.gateways[1].Name)
 	for _, kind := range []string{"memory", "kept"} {
 		for i, g := range u.gateways {
-			r := &room{view: view{channel: fmt.Sprint(kind, ":", len(u.rooms), ":", g.Name)}}
+			r := &room{channel: fmt.Sprint(kind, ":", len(u.rooms), ":", g.Name)}
 			u.rooms = append(u.rooms, r)
 			u.chat(t, r, g, u.gateways[1-i])
 			if !u.skipsTurns {

@@ -1,108 +1,12 @@
 package compat
 
 import (
-	"bufio"
 	"errors"
 	"net/http"
-	"os"
-	"os/exec"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
-
-// These programs use a release's clients. They print the events of the channel "kept:ai", and take
-// a gateway's address and a token.
-const (
-	goReader = `package main
-
-import (
-	"context"
-	"fmt"
-	"os"
-
-	"github.com/starling-realtime/starling/client"
-)
-
-func main() {
-	c, err := client.Connect(context.Background(), os.Args[1], client.Options{Token: os.Args[2]})
-	if err != nil {
-		panic(err)
-	}
-	if _, err := c.Join(context.Background(), "kept:ai", client.JoinOptions{OnEvent: func(e client.Event) {
-		switch e := e.(type) {
-		case client.Message:
-			fmt.Printf("%s %s\n", e.Type, e.Payload)
-		case client.Edited:
-			fmt.Printf("edited %s\n", e.Payload)
-		case client.Gap:
-			fmt.Println("gap")
-		}
-	}}); err != nil {
-		panic(err)
-	}
-	fmt.Println("joined")
-	<-c.Done()
-}`
-	jsReader = `import { WebSocket } from "ws";
-import { Starling } from "./dist/esm/index.js";
-
-const channel = new Starling(process.argv[2], { getToken: () => process.argv[3], WebSocket }).channel("kept:ai");
-channel.on("*", (payload, { type }) => console.log(type, JSON.stringify(payload)));
-channel.on("starling:edited", ({ payload }) => console.log("edited", JSON.stringify(payload)));
-channel.on("gap", () => console.log("gap"));
-await channel.join();
-console.log("joined");`
-)
-
-// startReader starts a program, and returns a function that expects its next line.
-func startReader(t *testing.T, g *gateway, command ...string) (expect func(string)) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), command[0], append(command[1:], "ws://"+g.Address()+"/ws", token("ann", ""))...)
-	output, input, err := os.Pipe()
-	require.NoError(t, err)
-	defer input.Close()
-	cmd.Stdout, cmd.Stderr = input, input
-	require.NoError(t, cmd.Start())
-	t.Cleanup(func() {
-		_ = cmd.Wait() // the test's context has ended
-		_ = output.Close()
-	})
-	lines := bufio.NewScanner(output)
-	expect = func(want string) {
-		t.Helper()
-		require.NoError(t, output.SetReadDeadline(time.Now().Add(patience)))
-		lines.Scan()
-		require.Equal(t, want, lines.Text(), "%s at %s: %v", command[0], g.Name, lines.Err())
-	}
-	expect("joined")
-	return expect
-}
-
-// testOpenMessages checks that clients that don't know open messages get the opening and the end.
-// folder has their release, with its JavaScript client built.
-func testOpenMessages(t *testing.T, folder, now string) {
-	t.Parallel()
-	write(t, folder+"/cmd/reader/main.go", goReader)
-	write(t, folder+"/client/js/reader.mjs", jsReader)
-	readers := [][]string{{build(t, folder, "reader")}, {"node", folder + "/client/js/reader.mjs"}}
-	c := newCluster(t, postgrestest.Start(t))
-	c.start(t, "new-1", now)
-	c.start(t, "new-2", now)
-	var expects []func(string)
-	for _, command := range readers {
-		expects = append(expects, startReader(t, c.gateways[1], command...))
-	}
-	writer := c.gateways[0]
-	writer.end(t, writer.open(t, "kept:ai"))
-	for _, expect := range expects {
-		expect(`turn {"state":"open","items":[]}`)
-		expect("edited " + endedPayload)
-	}
-}
 
 // endedPayload is that of a message after open and end.
 const endedPayload = `{"state":"done","items":["a🐦b"]}`

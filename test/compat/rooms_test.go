@@ -28,6 +28,11 @@ func testRooms(t *testing.T, before, now string) {
 		second := c.gateways[1]
 		useRoom(t, fmt.Sprint("kept:there:", i), first, second)
 		useRoom(t, fmt.Sprint("kept:back:", i), second, first)
+		if next.program == now {
+			useMark(t, "kept:upgrade", second, first)
+		} else {
+			useMark(t, "kept:rollback", first, second)
+		}
 		second.end(t, first.open(t, "kept:ai"))
 		first.end(t, second.open(t, "kept:ai"))
 		c.stop(t, first.Name)
@@ -71,6 +76,31 @@ func useRoom(t *testing.T, channel string, here, there *gateway) {
 	}
 }
 
+// useMark marks a room as unread at today's gateway. The release's gateway ignores the mark, but a
+// further read there ends it.
+func useMark(t *testing.T, channel string, today, released *gateway) {
+	t.Helper()
+	released.api(t, http.MethodPut, "/channels/"+channel+"/memberships/"+channel, nil, nil)
+	awaitTotal := func(g *gateway, want int) {
+		t.Helper()
+		eventually(t, func() error {
+			var inbox struct{ Unread int }
+			g.api(t, http.MethodGet, "/members/"+channel+"/inbox", nil, &inbox)
+			return differ("total at "+g.Name, want, inbox.Unread)
+		})
+	}
+	m := today.connect(t, channel)
+	defer m.close()
+	m.request(t, "membership", object{"channel": channel, "markedUnread": true})
+	awaitTotal(today, 1)
+	awaitTotal(released, 0)
+	var last struct{ MID string }
+	released.api(t, http.MethodPost, "/channels/"+channel+"/publish", object{"type": "message"}, &last)
+	awaitTotal(released, 1)
+	released.api(t, http.MethodPost, "/members/"+channel+"/read", object{"channel": channel, "mid": last.MID}, nil)
+	awaitTotal(today, 0)
+}
+
 // fillRooms adds memberships, threads and AI chats to what fillMessages stores.
 func fillRooms(t *testing.T, folder string, c *cluster) {
 	t.Helper()
@@ -100,7 +130,7 @@ func fillRooms(t *testing.T, folder string, c *cluster) {
 	c.db.SQL(fmt.Sprintf(`SELECT starling.publish('%s', 'like', '"SQL"', 'cy', '{"name":"Cy"}'::jsonb, '%s')`,
 		channel, question))
 
-	runChats(t, needsJavaScript(t), folder, g, "write", needsPython(t))
+	runChats(t, folder, g, "write", needsPython(t))
 	eventually(t, func() error {
 		return differ("read positions, rows in the outbox, open messages", []string{"3 0 0"}, c.db.SQL(`SELECT
 			concat_ws(' ', (SELECT count(*) FROM starling.reads), (SELECT count(*) FROM starling.outbox),
@@ -130,7 +160,7 @@ func roomAnswers(t *testing.T, folder string, g *gateway) object {
 	all["inbox"] = bob.request(t, "inbox", object{}).Channels
 
 	var chats any
-	require.NoError(t, json.Unmarshal([]byte(runChats(t, needsJavaScript(t), folder, g, "show")), &chats))
+	require.NoError(t, json.Unmarshal([]byte(runChats(t, folder, g, "show")), &chats))
 	all["chats"] = chats
 	return all
 }
@@ -162,10 +192,11 @@ func roleAnswers(t *testing.T, folder string, g *gateway) object {
 }
 
 // runChats runs testdata/chats.mjs with the packages in a folder.
-func runChats(t *testing.T, node, folder string, g *gateway, args ...string) string {
+func runChats(t *testing.T, folder string, g *gateway, args ...string) string {
 	t.Helper()
+	needsPackage(t, "js")
 	script, err := os.ReadFile("testdata/chats.mjs")
 	require.NoError(t, err)
 	fixed := []string{"--input-type=module", "--eval", string(script), g.Address(), secret, token("ann", "")}
-	return run(t, folder+"/client/js", node, append(fixed, args...)...)
+	return run(t, folder+"/client/js", "node", append(fixed, args...)...)
 }

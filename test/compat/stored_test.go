@@ -9,12 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // Everything that the released CustomResourceDefinition can store is still there after a program of
 // today has read and written it. TestSchemas checks that the API server keeps it, too.
-func TestStoredClustersAreWhole(t *testing.T) { eachRelease(t, testStoredClustersAreWhole) }
+func TestStoredClustersAreWhole(t *testing.T) { eachSince(t, first, testStoredClustersAreWhole) }
 
 func testStoredClustersAreWhole(t *testing.T, r release) {
 	before, _ := r.both(t, "config/crd/bases/realtime.starling.dev_realtimeclusters.yaml")
@@ -62,18 +61,4 @@ func sample(schema map[string]any) any {
 		return "2026-01-02T03:04:05Z"
 	}
 	return "1"
-}
-
-func TestSamples(t *testing.T) { eachRelease(t, testSamples) }
-
-func testSamples(t *testing.T, r release) {
-	files := strings.Fields(string(r.git(t, "ls-tree", "--name-only", string(r), "config/samples/")))
-	require.NotEmpty(t, files)
-	for _, path := range files {
-		before, _ := r.both(t, path)
-		if strings.Contains(string(before), "\nkind: RealtimeCluster") { // an autoscaler only refers to one
-			_, err := manifest.Parse(before)
-			require.NoError(t, err, path)
-		}
-	}
 }

@@ -44,18 +44,16 @@ func metrics(page []byte) map[string]string {
 	return found
 }
 
-func TestMetrics(t *testing.T) { eachRelease(t, testMetrics) }
-
-func testMetrics(t *testing.T, r release) {
+func TestMetrics(t *testing.T) {
 	before, after := map[string]string{}, map[string]string{}
 	for _, page := range []string{"docs/metrics.md", "docs/kubernetes.md"} { // the operator's have moved
-		released, current := r.both(t, page)
+		released, current := latest.both(t, page)
 		maps.Copy(before, metrics(released))
 		maps.Copy(after, metrics(current))
 	}
 	require.Contains(t, before, "starling_connections")
 	require.Contains(t, before, "starling_operator_replicas")
-	r.check(t, "metrics", missing(before, after))
+	check(t, "metrics", missing(before, after))
 
 	page := []byte("| `starling_a{x,y}`, `starling_b` | text |\n")
 	for edit, want := range map[string][]string{
@@ -80,12 +78,10 @@ func defaults(page []byte) map[string]string {
 	return found
 }
 
-func TestDefaults(t *testing.T) { eachRelease(t, testDefaults) }
-
-func testDefaults(t *testing.T, r release) {
-	before, after := r.both(t, "docs/configuration.md")
+func TestDefaults(t *testing.T) {
+	before, after := latest.both(t, "docs/configuration.md")
 	require.Equal(t, "`5s`", defaults(before)["typing.ttl"])
-	r.check(t, "defaults", missing(defaults(before), defaults(after)))
+	check(t, "defaults", missing(defaults(before), defaults(after)))
 
 	changed := strings.Replace(string(after), "| `5s` |", "| `6s` |", 1)
 	require.Len(t, missing(defaults(after), defaults([]byte(changed))), 1)
@@ -109,15 +105,13 @@ func values(t *testing.T, text []byte) map[string]string {
 	return found
 }
 
-func TestHelmDefaults(t *testing.T) { eachRelease(t, testHelmDefaults) }
-
-func testHelmDefaults(t *testing.T, r release) {
+func TestHelmDefaults(t *testing.T) {
 	found := []string{}
 	for _, chart := range []string{"starling", "starling-cluster"} {
-		before, after := r.both(t, "charts/"+chart+"/values.yaml")
+		before, after := latest.both(t, "charts/"+chart+"/values.yaml")
 		found = append(found, missing(values(t, before), values(t, after))...)
 	}
-	r.check(t, "defaults of Helm values", found)
+	check(t, "defaults of Helm values", found)
 
 	require.Equal(t, []string{`a.b: changed from 1 to 2`, "c: removed"},
 		missing(values(t, []byte("{a: {b: 1}, c: []}")), values(t, []byte("{a: {b: 2}, d: 1}"))))

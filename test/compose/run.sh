@@ -44,7 +44,7 @@ prepare() {
   trap 'rm -rf "$temp"' EXIT
   CADDY=$(conda caddy caddy=2.11.2)
   COMPOSE=$(conda compose docker-compose=5.5.1 "docker-buildx=$buildx")
-  NODE=$(conda node22 nodejs=22)
+  NODE=$(conda node nodejs=26)
   POSTGRES=$(conda postgresql-18 postgresql=18.6)
   CRANE=$(tool_path crane)
   NPM_REGISTRY=$(PATH=$NODE:$PATH npm config get registry)
@@ -83,9 +83,9 @@ stand_ins() {
   mkdir "$HOME/stand-in"
   tar -C "$root" -cf "$HOME/stand-in/root.tar" .
 
-  stand_in golang:1.26 "$GOROOT/bin" "ENV GOCACHE=$GOCACHE GOMODCACHE=$GOMODCACHE GOPROXY=off" \
+  stand_in golang:1.27 "$GOROOT/bin" "ENV GOCACHE=$GOCACHE GOMODCACHE=$GOMODCACHE GOPROXY=off" \
     "ENV GOFLAGS=\"${GOFLAGS:-}\""
-  stand_in node:22-slim "$NODE" "ENV npm_config_cache=/npm npm_config_offline=true npm_config_registry=$NPM_REGISTRY"
+  stand_in node:26-slim "$NODE" "ENV npm_config_cache=/npm npm_config_offline=true npm_config_registry=$NPM_REGISTRY"
   stand_in caddy:2 "$CADDY" "ENV XDG_DATA_HOME=/data XDG_CONFIG_HOME=/config" \
     'CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile"]'
   stand_in postgres:18-trixie "$POSTGRES" "ENV PGDATA=/var/lib/postgresql/18/docker" "VOLUME /var/lib/postgresql" \

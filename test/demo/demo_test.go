@@ -18,8 +18,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/freeport"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 )
 
 // upTimeout is for a busy machine; usually, it takes a minute.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/bench/loadtest"
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 func TestMain(m *testing.M) { gatewaytest.Main(m) }

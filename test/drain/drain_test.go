@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/bench/loadtest"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/drain/rebalance"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // shutDown does what a gateway does after SIGTERM.

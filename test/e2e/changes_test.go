@@ -51,7 +51,9 @@ func (s *suite) requireNoWarnings(t *testing.T) {
 func (s *suite) missingImage(t *testing.T) {
 	since := s.mark()
 	old := s.requirePodNames(t)
-	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) { spec.Pod.Image = "example.com/no/such:image" })
+	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) {
+		spec.Pod.Image, spec.Pod.ImagePullPolicy = "example.com/no/such:image", "Never" // so that no node asks for it
+	})
 	s.await(t, "the missing image is reported", func(ctx context.Context) error {
 		rtc, err := s.cluster(ctx)
 		if err != nil {
@@ -66,7 +68,7 @@ func (s *suite) missingImage(t *testing.T) {
 		}
 		return nil
 	})
-	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) { spec.Pod.Image = "" })
+	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) { spec.Pod.Image, spec.Pod.ImagePullPolicy = "", "" })
 	s.awaitSettled(t, len(old))
 	require.Equal(t, old, s.requirePodNames(t))
 	s.requireNoFlicker(t, since)

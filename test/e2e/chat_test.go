@@ -31,6 +31,7 @@ replicas: 1
 drain: {window: 6s, close: 2s}
 auth:
   type: JWT
+  rules: [{channels: ["*"], allow: [join, publish, presence, typing, history]}]
   allowedOrigins: [` + shop + `, ` + blog + `]
   jwt: {keys: [{name: old, secretRef: {name: chat, key: TOKEN_SECRET}}]}
 history: {rules: [{channels: ["room:*"], keep: 1d, files: true, search: true}]}
@@ -231,7 +232,7 @@ func (c *chat) secret(t *testing.T, key string) string {
 }
 
 func (c *chat) rotateTokenKey(t *testing.T) {
-	steps, holds := blocks(t, "typos.md", "The key for tokens"), c.holds(t)
+	steps, holds := blocks(t, "keys.md", "The key for tokens"), c.holds(t)
 	var both v1alpha1.RealtimeCluster
 	require.NoError(t, yaml.UnmarshalStrict([]byte(steps[1]), &both))
 	c.sh(t, steps[0])
@@ -256,7 +257,7 @@ func (c *chat) rotateTokenKey(t *testing.T) {
 }
 
 func (c *chat) rotateWebhookSecret(t *testing.T) {
-	steps := blocks(t, "typos.md", "Other keys")
+	steps := blocks(t, "keys.md", "Other keys")
 	variables := c.sh(t, "{\n"+steps[1]+steps[2]+"} >/dev/null; declare -p NAME OLD NEW")
 	c.awaitSignatures(t, 2)
 	c.sh(t, variables+steps[3])
@@ -324,7 +325,7 @@ func (c *chat) loseTheLast(t *testing.T) {
 // restore also requires that all messages of the test are stored.
 func (c *chat) restore(t *testing.T) {
 	steps, folder := blocks(t, "kubernetes.md", "Back up and restore"), "cd '"+t.TempDir()+"'\n"
-	c.sh(t, folder+steps[0])
+	c.sh(t, folder+"kubectl create secret generic chat-db\n"+steps[0])
 	c.kubectl(t, "delete", "namespace", namespace)
 	c.ensureNamespace(t, namespace)
 	c.sh(t, folder+steps[1])

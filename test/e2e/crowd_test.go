@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	starling "github.com/starling-realtime/starling/client"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // A crowd is a number of idle clients with tokens, which connect through the Service.

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
+	"github.com/starling-realtime/starling/bench/loadtest"
 	"github.com/starling-realtime/starling/controllers"
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
 )
 
 // storm breaks all connections of each gateway in turn, which spreads the clients over all

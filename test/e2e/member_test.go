@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // channel is the channel of all members.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/bench/loadtest"
 )
 
 // With these settings, a gateway can move all of its clients in time: 1000 <= 5 s × 100 per second

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/bench/loadtest"
 )
 
 // requireNoEffect is for planned changes: no client may lose a message or its connection.

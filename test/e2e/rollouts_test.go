@@ -27,7 +27,7 @@ import (
 	"github.com/starling-realtime/starling/controllers"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/resources"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // The entries of the Secret tokenSecret. Each name is also its value.
@@ -67,6 +67,9 @@ func useKey(spec *v1alpha1.RealtimeClusterSpec, key string) {
 	spec.Auth = settings.Auth{Type: settings.JWT, JWT: &settings.Tokens{Keys: []settings.TokenKey{
 		{Name: "key", SecretRef: settings.SecretKeyReference{Name: tokenSecret, Key: key}},
 	}}}
+	spec.Auth.Rules = []settings.ChannelRule{
+		{Channels: []string{"*"}, Allow: []string{"join", "publish", "presence", "typing", "history"}},
+	}
 }
 
 func (r *rollouts) create(t *testing.T) {
@@ -88,15 +91,16 @@ func (r *rollouts) create(t *testing.T) {
 	r.crowd.add(t, 14)
 }
 
-// upgradeOperator upgrades the operator of a cluster that names its image. Whatever fields the new
-// operator knows, it must not restart the gateways.
+// upgradeOperator upgrades the operator of a cluster that names its image. The previous gateways
+// must work in the pods of this release.
 func (r *rollouts) upgradeOperator(t *testing.T) {
-	pods, before := r.requirePodNames(t), r.deployment(t)
+	image := r.deployment(t).Spec.Template.Spec.Containers[0].Image
 	r.upgrade(t, r.chart)
 	r.awaitNewLeader(t)
 	r.awaitSettled(t, 2)
-	require.Equal(t, before.Spec.Template, r.deployment(t).Spec.Template)
-	require.Equal(t, pods, r.requirePodNames(t))
+	require.Equal(t, image, r.deployment(t).Spec.Template.Spec.Containers[0].Image)
+	r.crowd.awaitConnected(t)
+	require.Zero(t, r.crowd.breaks())
 }
 
 // awaitNewLeader waits until the only operator leads, and has reconciled the cluster.

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
-	"github.com/starling-realtime/starling/test/e2e/loadtest"
+	"github.com/starling-realtime/starling/bench/loadtest"
 )
 
 // rollBack returns to the previous release, with which setUp began.

@@ -103,28 +103,23 @@ func (s *serving) stay(t *testing.T, d time.Duration, want bool, pods []string) 
 }
 
 func (s *serving) upgradeDuringHold(t *testing.T) {
+	s.begin(t, 2*stepTimeout)
 	s.setSecret(t, "db", s.url)
 	s.setSecret(t, "typo", s.typo())
 	s.setSecret(t, "checks", webhookSecret)
 	old := s.requirePodNames(t)
 	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) { useDatabase(spec, "typo") })
 	s.held = s.awaitOut(t, old)
-	s.followUpgrade(t)
-	s.awaitNewLeader(t)
-	s.awaitCondition(t, v1alpha1.ConditionDegraded, controllers.ReasonRolloutHeld, "storage.postgres")
-	s.stay(t, 10*time.Second, false, []string{s.held.Name})
+	// Each operator has its own template, which inherits the hold, and only replaces the held gateway.
+	for _, change := range []func(*testing.T){s.followUpgrade, s.followRollback, s.followUpgrade} {
+		change(t)
+		s.awaitNewLeader(t)
+		s.awaitGone(t, s.held.Name)
+		s.held = s.awaitOut(t, old)
+		s.awaitCondition(t, v1alpha1.ConditionDegraded, controllers.ReasonRolloutHeld, "storage.postgres")
+		s.stay(t, 5*time.Second, false, []string{s.held.Name})
+	}
 	s.awaitCondition(t, v1alpha1.ConditionStalled, controllers.ReasonRolloutHeld, "the previous one")
-
-	// Only a new pod gets its drain from this release.
-	s.kubectl(t, "--namespace", namespace, "delete", "pod", s.held.Name)
-	s.held = s.awaitOut(t, old)
-	s.followRollback(t)
-	s.awaitNewLeader(t)
-	status := gatewayStatus(t.Context(), s.held.Status.PodIP)
-	require.Contains(t, status, `"its rollout is held"`, "the only drain that the previous operator renews")
-	s.stay(t, 5*time.Second, false, []string{s.held.Name})
-	s.followUpgrade(t)
-	s.awaitNewLeader(t)
 	require.Subset(t, s.requirePodNames(t), old)
 }
 

@@ -6,7 +6,7 @@ cd "$(dirname "$0")"
 
 . ../../hack/node.sh
 
-need_node_22 "the tests of frameworks"
+need_node "the tests of frameworks"
 need_chromium
 build_starling
 build_client ../../client/js

@@ -14,7 +14,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi/apitest"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // API keys of the tests.

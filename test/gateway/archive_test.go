@@ -304,12 +304,15 @@ func TestStandaloneGatewayWithADatabase(t *testing.T) {
 	}, 30*time.Second, 10*time.Millisecond, "all connections are closed, before they expire")
 }
 
+// unusableURL lets a gateway start, but never connect.
+const unusableURL = "postgres://db/chat?sslmode=verify-full&sslrootcert=/none"
+
 // The status shows failures, whether or not a rule keeps messages in the database.
 func TestStatusShowsAnUnusableDatabase(t *testing.T) {
 	for _, rules := range []string{"[{channels: [a], keep: 24h}, {channels: [b]}]", "[{channels: [a]}]"} {
 		withFakeClock(t, func(t *testing.T) {
 			begin := time.Now()
-			g := embedded(t, keepIn(t, ""), set("history.rules="+rules))
+			g := embedded(t, keepIn(t, unusableURL), set("history.rules="+rules))
 			time.Sleep(time.Minute)
 			got := g.Status().Stored.Archive
 			require.Equal(t, "url", got.Reason)

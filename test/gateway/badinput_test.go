@@ -10,7 +10,7 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // Every kind of bad input gets exactly this reply, and the connection stays open.

@@ -26,9 +26,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/freeport"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/need"
 )
 
@@ -330,4 +330,27 @@ func TestReadersOfAPreviewShareItsObjectUntilItIsDeleted(t *testing.T) {
 	require.Less(t, bucket.gets.Load(), int64(readers/2))
 	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(&struct{}{})
 	r.gws[0].transfer("GET", url, nil).problem(404, "not_found")
+}
+
+// The test's own agent gives out the credentials, on loopback.
+func TestABucketNeedsNoSecretsWithAnIdentity(t *testing.T) {
+	var signed atomic.Bool
+	cloud := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/agent" {
+			fmt.Fprint(w, `{"AccessKeyId": "pod", "SecretAccessKey": "secret", "Expiration": "2999-01-01T00:00:00Z"}`)
+			return
+		}
+		signed.Store(strings.Contains(r.Header.Get("Authorization"), "Credential=pod/"))
+		w.WriteHeader(http.StatusForbidden)
+	}))
+	t.Cleanup(cloud.Close)
+	t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", "")
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "")
+	t.Setenv("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "")
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", cloud.URL+"/agent")
+	r := startRooms(t, 1, chain(withFiles, func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, `storage.files.s3={endpoint: "`+cloud.URL+`", bucket: chat, region: local, podIdentity: true}`)
+	}))
+	r.gws[0].awaitDependency("storage.files.s3", true)
+	require.True(t, signed.Load(), "the gateway signs as the pod")
 }

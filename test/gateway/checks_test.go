@@ -29,9 +29,9 @@ import (
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/checks"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -104,7 +104,7 @@ func (j *judge) serve(w http.ResponseWriter, r *http.Request) {
 	before := j.before
 	j.mu.Unlock()
 	if before == nil || !before(w, r, string(body)) {
-		_ = json.NewEncoder(w).Encode(map[string]any{"results": results}) //nolint:errchkjson // the gateway notices
+		_ = json.NewEncoder(w).Encode(map[string]any{"results": results})
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -48,7 +47,7 @@ func TestSecretsSavedOnWindows(t *testing.T) {
 			}
 			configure(&cfg, "auth.type=JWT", "auth.apiKeysSecretRef={name: s, key: api}",
 				"auth.jwt.keys=[{name: a, secretRef: {name: s, key: secret}}, {name: b, secretRef: {name: s, key: jwks}}]",
-				"pusher.apps=[{id: '1', key: k, secretRef: {name: s, key: app}}]",
+				"pusher.apps=[{id: '1', key: k, channelPrefix: 'p:', secretRef: {name: s, key: app}}]",
 				"webhooks=[{url: 'https://a', events: [member_added], secretRef: {name: s, key: webhook}}]")
 			require.NoError(t, cfg.CheckSecrets())
 		})
@@ -60,7 +59,8 @@ func TestMissingSecrets(t *testing.T) {
 	cfg := gateway.DefaultConfig()
 	cfg.Secrets = t.TempDir()
 	configure(&cfg, "auth.type=JWT", "auth.jwt.keys=[{name: a, secretRef: {name: s, key: token}}]",
-		"auth.apiKeysSecretRef={name: s, key: api}", "pusher.apps=[{id: '1', key: k, secretRef: {name: s, key: app}}]",
+		"auth.apiKeysSecretRef={name: s, key: api}",
+		"pusher.apps=[{id: '1', key: k, channelPrefix: 'p:', secretRef: {name: s, key: app}}]",
 		"webhooks=[{url: 'https://a', events: [member_added], secretRef: {name: s, key: webhook}}]",
 		"observability.tracing={endpoint: 'http://a', headersSecretRef: {name: s, key: headers}}")
 	err := cfg.CheckSecrets()
@@ -80,25 +80,11 @@ func TestMissingSecrets(t *testing.T) {
 	require.ErrorContains(t, cfg.CheckSecrets(), "echo postgres://USER:PASSWORD@")
 }
 
-func TestSecretFilesReplaceTheFolder(t *testing.T) {
-	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
-		c.Secrets = t.TempDir()
-		files := []string{filepath.Join(c.Secrets, "shop"), filepath.Join(c.Secrets, "billing")}
-		require.NoError(t, os.WriteFile(files[0], []byte("shop "+shopKey), 0o600))
-		require.NoError(t, os.WriteFile(files[1], []byte("billing "+billingKey), 0o600))
-		configure(c, "auth.apiKeysSecretRef={name: s, key: api}")
-		c.SecretFiles = map[settings.SecretKeyReference][]string{*c.Auth.APIKeysSecretRef: files}
-	})
-	for _, key := range []string{shopKey, billingKey} {
-		s.request("GET", "/v1/channels", "", "Authorization", "Bearer "+key).ok(new(any))
-	}
-}
-
 func TestCheckSecretsNamesTheField(t *testing.T) {
 	require.ErrorContains(t, gateway.DefaultConfig().CheckSecrets(), "spec.auth: is required")
 	cfg := valid()
 	keepIn(t, "")(&cfg, nil)
-	require.ErrorContains(t, cfg.CheckSecrets(), "spec.storage.postgres: preparing the database: invalid database URL")
+	require.ErrorContains(t, cfg.CheckSecrets(), "spec.storage.postgres.urlSecretRef: invalid database URL")
 	cfg.Secrets = ""
 	require.ErrorContains(t, cfg.CheckSecrets(), "spec.storage.postgres.urlSecretRef: --secrets is required")
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // drains starts a gateway with one peer and the given drain times.

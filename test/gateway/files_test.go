@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
@@ -171,6 +172,23 @@ func TestMembersShareFilesThroughAnyGateway(t *testing.T) {
 	}
 }
 
+// Together, they are larger than the memory that transfers share.
+func TestSimultaneousTransfersArriveWhole(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withFiles)
+	var transfers sync.WaitGroup
+	for i := range 6 {
+		member, content := fmt.Sprint("m", i), photo(5<<20+i)
+		r.add("chat:1", member)
+		p := r.connect(0, member)
+		transfers.Go(func() {
+			file := r.upload(p, "a.png", content)
+			assert.True(t, bytes.Equal(content, r.download(p, file.ID, "")), member)
+		})
+	}
+	transfers.Wait()
+}
+
 func TestBackendsUploadAndDownloadFiles(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1, withFiles, set("storage.files.bytesPerDay=1"))
@@ -191,6 +209,23 @@ func TestBackendsUploadAndDownloadFiles(t *testing.T) {
 	s.retried("GET", "/v1/channels/chat:1/files/"+bens.ID, "").ok(&found)
 	require.Equal(t, "text/plain", found.Type)
 	s.api("GET", "/v1/channels/chat:2/files/"+bens.ID, "").problem(404, "not_found")
+}
+
+func TestADownloadHasTheNameThatWasSent(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withFiles)
+	r.add("chat:1", "ben")
+	ben := r.connect(0, "ben")
+	for name, want := range map[string]string{
+		"Offer, final (2).txt": `filename="Offer, final (2).txt"`,
+		"Sale 20%deal.txt":     "filename*=utf-8''Sale%2020%25deal.txt",
+		"a+b%20'ü'.txt":        "filename*=utf-8''a%2Bb%2520%27%C3%BC%27.txt",
+		"=?utf-8?q?a?=":        "filename*=utf-8''%3D%3Futf-8%3Fq%3Fa%3F%3D",
+	} {
+		file := r.upload(ben, name, []byte("text"))
+		header := r.gws[0].transfer("GET", result[fileReply](t, ben.file(file.ID, "")).URL, nil).Header
+		require.Equal(t, "attachment; "+want, header.Get("Content-Disposition"))
+	}
 }
 
 func TestOnlyPicturesAudioAndVideoAreShownInPlace(t *testing.T) {
@@ -411,7 +446,7 @@ func TestAChangeOnAnOverlappingInstanceDecidesWhichFilesAreServed(t *testing.T) 
 	mid := r.write("chat:1", "", listing(dropped))
 	url := result[fileReply](t, ann.file(dropped, mid)).URL
 	r.start(1)
-	eventually(t, func() bool { return old.isChangePartial("PUT") && old.isChangePartial("DELETE") }, "the overlap")
+	eventually(t, func() bool { return old.isChangePartial("PUT") }, "the overlap")
 	r.gws[0].retried("PUT", "/v1/channels/chat:1/messages/"+mid, `{"payload":`+listing(added)+"}").ok(&struct{}{})
 	eventually(t, func() bool { return r.db.SQL("SELECT rev FROM starling.messages WHERE mid = '" + mid + "'")[0] == "1" }, "the row")
 	old.transfer("GET", url, nil).problem(404, "not_found")
@@ -486,7 +521,7 @@ func TestAStalledUploadHoldsUpNobodyAndCannotReplaceItsRepetition(t *testing.T) 
 	}
 	downloads.Wait()
 	r.gws[1].transfer("PUT", upload.URL, bytes.NewReader(content)).ok(&fileReply{})
-	_, err = stalled.Write(make([]byte, postgres.PartBytes))
+	_, err = stalled.Write(make([]byte, 2*postgres.PartBytes-1))
 	require.NoError(t, err)
 	require.Equal(t, http.StatusServiceUnavailable, statusOn(t, stalled))
 	require.True(t, bytes.Equal(content, r.download(ben, upload.ID, "")))

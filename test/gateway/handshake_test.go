@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 func header(name, value string) http.Header { return http.Header{name: []string{value}} }
@@ -141,13 +141,14 @@ func TestPlainRequestGetsAnExplanation(t *testing.T) {
 	require.Equal(t, "websocket", response.Header.Get("Upgrade"))
 }
 
-func TestNoExtensionIsNegotiated(t *testing.T) {
+func TestCompressionNeedsNoContext(t *testing.T) {
 	s := serve(t, nil)
 	dialer := websocket.Dialer{EnableCompression: true}
 	conn, response, err := dialer.Dial(s.url("member=ann"), nil)
 	require.NoError(t, err)
 	defer func() { _ = conn.Close() }()
-	require.Empty(t, response.Header.Get("Sec-Websocket-Extensions"))
+	require.Equal(t, "permessage-deflate; server_no_context_takeover; client_no_context_takeover",
+		response.Header.Get("Sec-Websocket-Extensions"))
 }
 
 func TestDemoPageIsServedOnlyWhenEnabled(t *testing.T) {

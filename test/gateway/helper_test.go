@@ -22,12 +22,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
+	"github.com/starling-realtime/starling/gateway/edge/httpapi/apitest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh"
-	"github.com/starling-realtime/starling/gateway/mesh/messages"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // patience is the timeout of every wait. Only failing tests reach it.
@@ -115,7 +115,7 @@ func secretWith(t *testing.T, c *gateway.Config, text string) string {
 	return secret(c, path)
 }
 
-// useKeys makes a gateway verify tokens with keys from files.
+// useKeys makes a gateway verify tokens with keys from files. Without rules, it opens all channels.
 func useKeys(c *gateway.Config, paths ...string) {
 	keys := make([]string, len(paths))
 	for i, path := range paths {
@@ -128,7 +128,8 @@ func useKeys(c *gateway.Config, paths ...string) {
 			keys[i] = strings.Replace(keys[i], "{", "{algorithm: "+algorithm+", ", 1)
 		}
 	}
-	configure(c, "auth.type=JWT", "auth.jwt.keys=["+strings.Join(keys, ", ")+"]")
+	configure(c, "auth.type=JWT", "auth.jwt.keys=["+strings.Join(keys, ", ")+"]",
+		`auth.rules?=[{channels: ["*"], allow: [join, publish, presence, typing, history], to: {type: Everyone}}]`)
 }
 
 func (s *server) url(query string) string {
@@ -172,7 +173,9 @@ func (s *server) member(name string) *peer {
 
 func (s *server) dialRaw(query string, header http.Header) *peer {
 	s.t.Helper()
-	return &peer{Client: raw.Connect(s.t, s.url(query), header), t: s.t}
+	c := raw.Connect(s.t, s.url(query), header)
+	c.Checker = apitest.NewConversation(s.t)
+	return &peer{Client: c, t: s.t}
 }
 
 // refused connects, which must fail, and returns the response.
@@ -273,10 +276,8 @@ func withFakeClock(t *testing.T, test func(*testing.T)) {
 func newPatientMesh(host gateway.ClusterHost) (gateway.Cluster, error) {
 	c := host.Config
 	cfg := mesh.Config{
-		Local: messages.Local{
-			Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
-			Cork: host.Cork, Uncork: host.Uncork,
-		},
+		Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
+		Cork: host.Cork, Uncork: host.Uncork,
 		Load: host.Load, Answers: host.Answers, States: host.States,
 		Node: host.NodeName, Boot: host.Boot, Cluster: c.Cluster, Keys: host.Keys,
 		Bind: netip.MustParseAddrPort(c.MeshListen), Join: c.Join,

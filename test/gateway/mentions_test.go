@@ -13,7 +13,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 )
 
 // withMentions gives the channels "chat:*" mentions. The role "blind" may not read them.
@@ -282,6 +282,12 @@ func TestNoMentionOutlivesItsReason(t *testing.T) {
 			require.Empty(t, ann.mentionInbox().badges(), "after she is added again")
 		}
 	}
+
+	edited := r.write("chat:1", "", atAnn)
+	r.db.SQL("BEGIN; UPDATE starling.mentions SET is_read = true WHERE mid = '" + edited + "'")
+	call("PUT", room+"/messages/"+edited, `{"payload":1}`)
+	r.db.SQL("COMMIT")
+	require.Empty(t, ann.mentions(50), "after an edit while she was reading it")
 
 	call("PUT", room+"/messages/"+r.write("chat:1", "", "1"), `{"payload":`+atAnn+"}")
 	mid := r.write("chat:1", question, atAnn)

@@ -60,7 +60,7 @@ func metricsTable(t *testing.T) string {
 	registry, api := prometheus.NewRegistry(), withAPI(t)
 	serve(t, func(cfg *gateway.Config, opts *gateway.Options) {
 		api(cfg, opts)
-		keepIn(t, "")(cfg, opts) // never connects
+		keepIn(t, unusableURL)(cfg, opts)
 		cfg.History.Rules[0].Files, cfg.History.Rules[0].Search = true, true
 		configure(cfg, "auth.type=JWT", "auth.jwt.jwksURL="+jwks.URL)
 		cfg.Observability.Tracing.Endpoint = jwks.URL

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // tokens returns an edit that makes gateways accept tokens, and a function that signs their claims.
@@ -33,10 +33,10 @@ func tokens(t *testing.T) (edit func(*gateway.Config), sign func(claims jwt.MapC
 func TestRenewalMutes(t *testing.T) {
 	t.Parallel()
 	edit, sign := tokens(t)
-	gws := serveCluster(t, 2, func(c *gateway.Config, _ *gateway.Options) { edit(c) })
+	gws := serveCluster(t, 2, func(c *gateway.Config, _ *gateway.Options) { edit(c); withoutRules(c) })
 	a, b := gws[0], gws[1]
 	now := func() int64 { return time.Now().Unix() }
-	old := sign(jwt.MapClaims{"sub": "ann", "iat": now()})
+	old := sign(jwt.MapClaims{"sub": "ann", "iat": now(), "channels": []string{"*"}})
 	phone, laptop := a.dialRaw("", bearer(old)), b.dialRaw("", bearer(old))
 	phone.expect("welcome")
 	laptop.expect("welcome")
@@ -61,9 +61,9 @@ func TestRenewalMutes(t *testing.T) {
 
 	for _, s := range []*server{a, b} {
 		require.Equal(t, http.StatusUnauthorized, s.refused("", bearer(old)).StatusCode)
-		require.Equal(t, http.StatusUnauthorized, s.refused("", bearer(sign(jwt.MapClaims{"sub": "ann"}))).StatusCode)
+		require.Equal(t, http.StatusUnauthorized, s.refused("", bearer(sign(jwt.MapClaims{"sub": "ann", "channels": []string{}}))).StatusCode)
 		s.dialRaw("", bearer(muted)).expect("welcome")
-		s.dialRaw("", bearer(sign(jwt.MapClaims{"sub": "bob"}))).expect("welcome")
+		s.dialRaw("", bearer(sign(jwt.MapClaims{"sub": "bob", "channels": []string{}}))).expect("welcome")
 	}
 }
 

@@ -173,7 +173,8 @@ func TestNoticesFollowTheMembership(t *testing.T) {
 
 	var got []string
 	for _, event := range e.take() {
-		got = append(got, fmt.Sprintf("%s: %d from %s%s", event.Member, event.Unread, event.First.MID, event.Data))
+		data := string(event.Data)
+		got = append(got, fmt.Sprintf("%s: %d from %s%s", event.Member, event.Unread, event.First.MID, data))
 	}
 	require.ElementsMatch(t, []string{`ann: 3 from m1{"title":"Launch"}`, "silenced: 3 from m1", "partly: 2 from m2"}, got)
 }

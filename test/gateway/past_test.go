@@ -12,13 +12,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // withEverything turns all features on in "chat:*". Members may do everything there.
 func withEverything(c *gateway.Config, _ *gateway.Options) {
 	configure(c, `history.rules=[{channels: ["chat:*"], messages: 8, keep: 720h, shareReads: true, notify: true,
-			files: true, search: true}, {channels: ["quiet:*"], keep: 720h}, {channels: ["brief:*"]}]`,
+			files: true, search: true, quotes: true}, {channels: ["quiet:*"], keep: 720h}, {channels: ["brief:*"]}]`,
 		`auth.rules=[{channels: ["*:*"], allow: [join, publish, presence, typing, history, edit, delete, stop],
 			to: {type: Membership}}]`)
 }
@@ -91,8 +91,8 @@ func TestANewMemberSeesNothingOfAHiddenPast(t *testing.T) {
 	call("PUT", messages+onlyInTable, `{"payload":`+secret+"}", &struct{}{})
 	call("DELETE", messages+doomed, "", &struct{}{})
 	call("POST", messages+open.MID+"/append", `{"at":0,"items":["`+marker+`"]}`, &struct{}{})
-	reply := r.write("chat:1", old, `{"text":"later word","notify":["sue"]}`)
-	visible := r.write("chat:1", "", text("new word"))
+	reply := r.write("chat:1", old, `{"text":"later word","notify":["sue"],"quote":"`+onlyInTable+`"}`)
+	visible := r.write("chat:1", "", `{"text":"new word","quote":"`+old+`"}`)
 	sue.until(visible)
 	r.awaitIndex()
 

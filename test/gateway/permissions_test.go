@@ -2,8 +2,7 @@ package gateway_test
 
 import (
 	"log/slog"
-	"os"
-	"path/filepath"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +12,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 func TestRulesAreEnforced(t *testing.T) {
@@ -50,7 +49,7 @@ func TestRulesAreEnforced(t *testing.T) {
 
 // People name their rooms, and a backend puts these names into their tokens.
 func TestANameInATokenOpensOnlyThatChannel(t *testing.T) {
-	s, _ := jwtServer(t, func(*gateway.Config) {})
+	s, _ := jwtServer(t, withoutRules)
 	names := []string{"chat:*", "chat:**", "chat:{sub}", "chat:fun :-}", `chat:\*`}
 	channels := []any{
 		"lobby:*",
@@ -81,32 +80,53 @@ func TestANameInATokenOpensOnlyThatChannel(t *testing.T) {
 	p.expect("reply")
 }
 
-// Without rules, a token without the claim channels allows everything.
-func TestAMisspelledChannelsClaimCausesOneWarning(t *testing.T) {
-	secret := []byte(strings.Repeat("0123456789abcdef", 4))
-	path := filepath.Join(t.TempDir(), "key")
-	require.NoError(t, os.WriteFile(path, secret, 0o600))
-	for claim, warnings := range map[string]int{"channel": 1, "Channels": 1, "chanels": 1, "channels": 0, "changes": 0} {
-		book := &logBook{t: t}
-		s := serve(t, func(c *gateway.Config, o *gateway.Options) {
-			useKeys(c, path)
-			o.Logger = slog.New(slog.NewJSONHandler(book, nil))
-		})
-		token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
-			"sub": "ann", "exp": time.Now().Add(time.Hour).Unix(), claim: []string{"a"},
-		}).SignedString(secret)
-		require.NoError(t, err)
-		for range 2 {
-			s.dialRaw("", bearer(token)).expect("welcome")
-		}
-		require.Len(t, book.lines("token allows all channels"), warnings, claim)
+func withoutRules(c *gateway.Config) { c.Auth.Rules = nil }
+
+func TestWithoutRulesATokenNeedsChannels(t *testing.T) {
+	book := &logBook{t: t}
+	edit, sign := tokens(t)
+	s := serve(t, func(c *gateway.Config, o *gateway.Options) {
+		edit(c)
+		withoutRules(c)
+		o.Logger = slog.New(slog.NewJSONHandler(book, nil))
+	})
+	for _, member := range []string{"ann", "ben", "cem"} {
+		token := sign(jwt.MapClaims{"sub": member, "channel": []string{"a"}})
+		require.Equal(t, http.StatusUnauthorized, s.refused("", bearer(token)).StatusCode)
 	}
+	require.Len(t, book.lines("token without channels refused"), 1)
+	// The operator holds a rollout for this.
+	require.Contains(t, s.awaitDependency("auth.jwt", true).Error, "add auth.rules to the manifest")
+
+	p := s.dialRaw("", bearer(sign(jwt.MapClaims{"sub": "ann", "channels": []string{"a"}})))
+	p.expect("welcome")
+	p.join("a")
+}
+
+func TestAnIDWithAColonGetsNoAIChat(t *testing.T) {
+	edit, sign := tokens(t)
+	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+		edit(c)
+		configure(c, `auth.rules=[{channels: ["ai:{sub}:*"], allow: [join, presence]}]`, `history.rules=[{channels: ["ai:*"]}]`,
+			"auth.apiKeysSecretRef="+secretWith(t, c, shopKey))
+	})
+	const want = `{sub} must not contain`
+	p := s.dialRaw("", bearer(sign(jwt.MapClaims{"sub": "a:b"})))
+	p.expect("welcome")
+	p.say(`{"type":"join","payload":{"channel":"ai:a:b:1"}}`)
+	require.Contains(t, p.expectError(protocol.CodeForbidden), want)
+
+	open := func(member string) answer {
+		return s.retried("POST", "/v1/channels/ai:"+member+":1/open", `{"type":"turn","from":"`+member+`"}`)
+	}
+	require.Contains(t, open("a:b").problem(http.StatusBadRequest, "bad_request").Detail, want)
+	open("a.b").ok(new(any))
 }
 
 // A new token immediately revokes permissions that it lacks.
 func TestRenewalRevokesPermissions(t *testing.T) {
 	var secret string
-	s, _ := jwtServer(t, func(c *gateway.Config) { c.Capacity.ChannelsPerConnection = new(3) })
+	s, _ := jwtServer(t, func(c *gateway.Config) { withoutRules(c); c.Capacity.ChannelsPerConnection = new(3) })
 	secret = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 	sign := func(channels any) string {
 		token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{

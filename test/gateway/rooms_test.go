@@ -17,8 +17,8 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -368,17 +368,22 @@ func (s *server) isChangePartial(method string) bool {
 	return strings.Contains(string(s.retried(method, "/v1/channels/quiet:1/memberships/zoe", "").Body), "partial")
 }
 
-func TestAChangeIsPartialWhileInstancesOverlap(t *testing.T) {
+func TestARemovalWaitsForTheOtherInstanceOfAnOverlap(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1)
-	old, begin := r.gws[0], time.Now()
+	r.add("quiet:1", "zoe")
+	old, zoe := r.gws[0], r.connect(0, "zoe")
+	result[any](t, zoe.ask("join", `{"channel":"quiet:1"}`))
 	r.start(1)
-	require.True(t, r.gws[0].isChangePartial("DELETE") || time.Since(begin) > 5*time.Second, "from the start")
 	for _, s := range []*server{r.gws[0], old} {
-		eventually(t, func() bool { return s.isChangePartial("PUT") && s.isChangePartial("DELETE") }, "the other instance")
+		eventually(t, func() bool { return s.isChangePartial("PUT") }, "the other instance")
 	}
+	begin := time.Now()
+	eventually(t, func() bool { return !r.gws[0].isChangePartial("DELETE") }, "a confirmation during the overlap")
+	require.True(t, time.Since(begin) > 5*time.Second || !r.gws[0].isChangePartial("PUT"), "it waits for a check")
+	zoe.awaitRemoval("quiet:1")
 	old.Stop()
-	eventually(t, func() bool { return !r.gws[0].isChangePartial("DELETE") }, "the end of the overlap")
+	eventually(t, func() bool { return !r.gws[0].isChangePartial("PUT") }, "the end of the overlap")
 }
 
 func TestBackendsMarkRoomsAsRead(t *testing.T) {
@@ -696,7 +701,11 @@ func TestRemovalsReachStreamsAndNeedNoTable(t *testing.T) {
 
 	ben := r.connect(0, "ben")
 	result[any](t, ben.ask("join", `{"channel":"chat:1","presence":"none"}`))
-	r.db.SQL("BEGIN; SELECT starling.remove_member('chat:1', 'ben'); ALTER TABLE starling.memberships RENAME TO gone; COMMIT")
+	// The gateway learns of the change, but can't look the member up.
+	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ben'); DELETE FROM starling.membership_log;
+		ALTER TABLE starling.memberships RENAME TO gone;
+		CREATE FUNCTION fail() RETURNS SETOF starling.gone LANGUAGE plpgsql AS 'BEGIN RAISE io_error; END';
+		CREATE VIEW starling.memberships AS SELECT * FROM fail(); COMMIT`)
 	ben.expectClose(protocol.CloseAtCapacity)
 }
 

@@ -20,7 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 // slowLine returns a listener, and a connection to it that carries 30 KB/s. Both are in a network

@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi/apitest"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -27,6 +27,7 @@ type eventStream struct {
 	response *http.Response
 	lines    *bufio.Scanner
 	cancel   context.CancelFunc
+	frames   *apitest.Conversation
 	// lastID and retry are the latest values from the stream.
 	lastID, retry string
 }
@@ -42,6 +43,7 @@ func (s *server) events(query string, header http.Header) *eventStream {
 	response, err := client.Do(request)
 	require.NoError(s.t, err)
 	stream := &eventStream{t: s.t, response: response, lines: bufio.NewScanner(response.Body), cancel: cancel}
+	stream.frames = apitest.NewConversation(s.t)
 	stream.lines.Buffer(nil, 16<<20)
 	s.t.Cleanup(stream.close)
 	return stream
@@ -73,7 +75,9 @@ func (e *eventStream) read() (frame, bool) {
 		switch {
 		case e.lines.Text() == "" && len(data) > 0:
 			var f frame
-			require.NoError(e.t, json.Unmarshal([]byte(strings.Join(data, "\n")), &f), "%q", data)
+			text := []byte(strings.Join(data, "\n"))
+			require.NoError(e.t, json.Unmarshal(text, &f), "%q", data)
+			e.frames.Received(text)
 			return f, true
 		case field == "data":
 			data = append(data, value)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -370,7 +370,7 @@ func testThreadRefusals(t *testing.T, s *server) {
 		return s.api("POST", "/v1/publish", `{"messages":[{"channel":"memory","type":"t"},{"channel":"live","type":"t",`+fields+`}]}`)
 	}
 	for fields, want := range map[string]string{
-		`"info":{}`: "requires from", `"from":"a","info":[]`: "must be an object", `"about":"m"`: "message 2 of 2: no history",
+		`"info":{}`: "requires from", `"from":"a","info":[1]`: "must be an object", `"about":"m"`: "message 2 of 2: no history",
 	} {
 		require.Contains(t, publish(fields).problem(http.StatusBadRequest, "bad_request").Detail, want)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -58,7 +58,7 @@ func TestTheTotalCoversAllPages(t *testing.T) {
 	r.gws[0].retried("GET", "/v1/members/ann/inbox?limit=1", "", limited...).ok(&first)
 	r.gws[0].retried("GET", "/v1/members/ann/inbox?cursor="+first.Next, "", limited...).ok(&second)
 	require.ElementsMatch(t, []struct{ Channel string }{{"chat:60"}, {"chat:600"}}, append(first.Entries, second.Entries...))
-	require.Equal(t, 2, first.Unread)
+	require.Equal(t, []int{2, 0}, []int{first.Unread, second.Unread}, "only the first page has the total")
 	r.gws[0].api("GET", "/v1/members/ann/inbox?cursor=x", "").problem(http.StatusBadRequest, "bad_request")
 
 	result[any](t, ann.ask("read", `{"channel":"chat:1","mid":"c140"}`))
@@ -107,6 +107,28 @@ func TestAMessageOnlyRecountsItsRoom(t *testing.T) {
 		ann.awaitEntry(step.channel)
 		require.Less(t, blocksForTotal(step.total), all/10, step.channel)
 	}
+}
+
+func TestABackendSortsAndCountsALargeInboxOnce(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t, "fsync=off", "shared_preload_libraries=pg_stat_statements", "pg_stat_statements.track=all")
+	r := startRoomsOn(t, db, 1)
+	r.db.SQL(`CREATE EXTENSION pg_stat_statements;
+		INSERT INTO starling.memberships SELECT 'chat:' || n, 'ann' FROM generate_series(1, 1000) n`)
+	blocksForPage := func(cursor string) (blocks int, next string) {
+		r.db.SQL("SELECT pg_stat_statements_reset()")
+		var page backendInbox
+		r.gws[0].retried("GET", "/v1/members/ann/inbox?limit=10&cursor="+cursor, "").ok(&page)
+		require.Len(t, page.Entries, 10)
+		blocks, err := strconv.Atoi(r.db.SQL(`SELECT sum(shared_blks_hit + shared_blks_read)
+			FROM pg_stat_statements WHERE query ~ 'memberships'`)[0])
+		require.NoError(t, err)
+		return blocks, page.Next
+	}
+	first, next := blocksForPage("")
+	second, next := blocksForPage(next)
+	third, _ := blocksForPage(next) // the ranking may have expired on a slow machine
+	require.Less(t, min(second, third), first/10)
 }
 
 func TestAnInboxLearnsWhatWasReadOnAnOverlappingInstance(t *testing.T) {

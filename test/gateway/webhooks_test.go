@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 const webhookSecret = "whsec_c3VwZXJjYWxpZnJhZ2lsaXN0aWNleHBpYWxpZG9jaW91cw=="
@@ -172,6 +174,61 @@ func TestSlowWebhook(t *testing.T) {
 	failure := s.Status().Webhooks[0]
 	require.Equal(t, e.Listener.Addr().String(), failure.Name)
 	require.Equal(t, "endpoint returned 418 I'm a teapot", failure.Error)
+}
+
+func TestWaitingWebhookEventsSurviveARestart(t *testing.T) {
+	t.Parallel()
+	e, db := newEndpoint(t), postgrestest.Start(t)
+	start := func() *server {
+		return serve(t, func(c *gateway.Config, o *gateway.Options) {
+			e.use(c)
+			keepIn(t, db.URL())(c, o)
+			c.Webhooks[0].Events = []settings.WebhookEvent{settings.ClientEvent}
+		})
+	}
+	_, release := e.hold(http.StatusBadGateway)
+	release()
+	for _, member := range []string{"ann", "bob"} {
+		s := start()
+		c := s.member(member)
+		c.join("chat")
+		c.publish("chat", "hi")
+		s.Stop()
+	}
+	_, release = e.hold(http.StatusOK)
+	release()
+	start()
+	e.expect("client_event chat ann", "client_event chat bob")
+	require.Empty(t, db.SQL("SELECT n FROM starling.webhook_events"))
+}
+
+func TestWithoutADatabaseADrainWaitsForTheWebhook(t *testing.T) {
+	for status, want := range map[int]string{http.StatusOK: "", http.StatusBadGateway: "webhooks had the last events: 1 are lost"} {
+		e := newEndpoint(t)
+		awaitRequest, release := e.hold(status)
+		s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+			e.use(c)
+			c.Webhooks[0].Events = []settings.WebhookEvent{settings.ClientEvent}
+			c.Drain.Deregister, c.Drain.Window = "0s", "1h"
+		})
+		ann := s.member("ann")
+		ann.join("r")
+		ann.publish("r", "hi")
+		require.NoError(t, ann.Close())
+		awaitRequest()
+		ctx, giveUp := context.WithCancel(t.Context())
+		time.AfterFunc(100*time.Millisecond, release)
+		if want != "" {
+			time.AfterFunc(time.Second, giveUp)
+		}
+		_ = s.Drain(ctx, "test")
+		giveUp()
+		if want == "" {
+			require.Equal(t, []string{"client_event r ann"}, e.received())
+		} else {
+			require.ErrorContains(t, s.Close(t.Context()), want)
+		}
+	}
 }
 
 func TestWebhooksAvoidPrivateNetworksByDefault(t *testing.T) {

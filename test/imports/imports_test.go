@@ -32,6 +32,21 @@ func TestDependencies(t *testing.T) {
 	}
 }
 
+func TestImportsBetweenTopLevelFoldersPointOneWay(t *testing.T) {
+	order := paths(topLevel)
+	level := func(path string) int {
+		return slices.IndexFunc(order, func(folder string) bool { return within(path, folder) })
+	}
+	for _, p := range listPackages(t) {
+		require.NotEqual(t, -1, level(p.ImportPath), "add the folder of %s to topLevel", p.ImportPath)
+		for _, path := range slices.Concat(p.Deps, p.TestImports, p.XTestImports) {
+			if within(path, module) && level(path) < level(p.ImportPath) {
+				t.Errorf("%s imports %s, but the order of folders is: %s", p.ImportPath, path, topLevel)
+			}
+		}
+	}
+}
+
 func TestBrokenRules(t *testing.T) {
 	pkgs := []pkg{
 		{ImportPath: module + "/hub", Deps: []string{"fmt", module + "/hub/shard", "k8s.io/api/core/v1"}},

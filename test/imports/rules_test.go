@@ -18,9 +18,13 @@ const (
 		"gateway/mesh/keyring gateway/mesh/pending"
 )
 
+// topLevel are the module's folders, from top to bottom. Even their tests only import those below.
+const topLevel = "test hack examples cmd bench client controllers gateway internal api config hub"
+
 // groups are the folders of gateway/, from top to bottom. Programs import gateway/checks, which
 // only has types, so it cannot move into a group.
-const groups = "gateway/ops gateway/edge gateway/chat gateway/checks gateway/store gateway/mesh gateway/auth gateway/base"
+const groups = "gateway/ops gateway/edge gateway/chat gateway/checks gateway/store gateway/mesh gateway/auth " +
+	"gateway/protocol gateway/message gateway/words gateway/base"
 
 // groupRules allow each group only itself and those below it, and no folder outside the groups.
 func groupRules() []rule {
@@ -30,7 +34,7 @@ func groupRules() []rule {
 	for i, group := range all {
 		list = append(list, rule{group, "gateway", strings.Join(all[i:], " "), why})
 	}
-	return append(list, rule{"gateway", "gateway/", groups, "each package of gateway/ belongs to a group"})
+	return append(list, rule{"gateway", "gateway/", groups + " gateway/gatewaytest", "each package of gateway/ belongs to a group"})
 }
 
 func rules() []rule {
@@ -41,11 +45,11 @@ func rules() []rule {
 		{"controllers", "cmd gateway hub", "gateway/auth gateway/base gateway/mesh/keyring hub", "the operator talks to gateways over HTTP, and only shares their origins and admin token"},
 		{"cmd/starling", "controllers", "", "gateways run without Kubernetes"},
 		{"cmd/starling gateway", "k8s.io sigs.k8s.io", "sigs.k8s.io/yaml", "gateways run without Kubernetes"},
-		{"cmd client examples hack", "github.com/stretchr/testify pgregory.net/rapid", "", "only tests may import it"},
-		{"gateway", ".", "gateway hub api/settings config/crd internal/manifest internal/meter internal/nearest", "the gateway uses only these"},
-		{"gateway/base/message", ".", "gateway/base/codec gateway/base/rawjson hub", "messages have no I/O"},
-		{"gateway/store/history/log", ".", "gateway/base/codec gateway/base/rawjson gateway/base/message hub", "the log knows neither mesh nor archive"},
-		{"gateway/store/postgres", ".", "gateway/base gateway/store/dedupe hub internal/meter", "the SQL knows no gateways"},
+		{"cmd client examples hack bench", "github.com/stretchr/testify pgregory.net/rapid", "", "only tests may import it"},
+		{"gateway", "api", "api/settings", "the gateway knows its settings, but not the RealtimeCluster"},
+		{"gateway/message", ".", "gateway/base/codec gateway/base/rawjson hub", "messages have no I/O"},
+		{"gateway/store/history/log", ".", "gateway/base/codec gateway/base/rawjson gateway/message hub", "the log knows neither mesh nor archive"},
+		{"gateway/store/postgres", ".", "gateway/base gateway/message gateway/words gateway/store/dedupe hub internal/meter", "the SQL knows no gateways"},
 		{"gateway/store/history gateway/store/marks", "gateway/mesh", forReplicas, "the mesh only carries their frames"},
 		{"gateway/mesh/ask gateway/mesh/replica gateway/mesh/roster gateway/mesh/wire", parts, "", meshParts},
 		{"gateway/mesh/presence", parts, "gateway/mesh/presence", meshParts},

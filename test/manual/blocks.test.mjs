@@ -56,7 +56,7 @@ const environment = once(async () => {
       apiKeysSecretRef: {name: api, key: keys},
       rules: [{channels: ["*"], allow: [join, publish, presence, typing, history, stop]}]}`,
     "storage.postgres.urlSecretRef={name: api, key: database}",
-    'history.rules=[{channels: ["*"], keep: 1d, shareReads: true, notify: true, files: true, search: true}]',
+    'history.rules=[{channels: ["*"], keep: 1d, shareReads: true, notify: true, files: true, search: true, quotes: true}]',
   ].flatMap((setting) => ["--set", setting]), (folder) => {
     withKey(folder);
     writeFileSync(join(folder, "api", "token"), TOKEN_SECRET);
@@ -99,16 +99,19 @@ async function checkSQL({ code }, t) {
   await psql((await environment()).DATABASE_URL, `BEGIN; ${setup.join(" ")} ${statements} ROLLBACK;`);
 }
 
+/** Objects of other kinds come before the RealtimeCluster. */
+const lastDocument = ({ code }) => code.split("\n---\n").at(-1);
+
 /** Returns the text of each field of the spec in a block, also in Helm values. */
-function specOf({ code }) {
-  const [, indent, spec = ""] = /^( *)spec:\n((?:\1 .*\n)+)/m.exec(code) ?? [];
+function specOf(block) {
+  const [, indent, spec = ""] = /^( *)spec:\n((?:\1 .*\n)+)/m.exec(lastDocument(block)) ?? [];
   const fields = spec.replaceAll(new RegExp(`^${indent}`, "gm"), "").matchAll(/^ {2}(\w+):.*\n(?: {3}.*\n)*/gm);
   return Object.fromEntries([...fields].map(([text, name]) => [name, text]));
 }
 
 /** Completes a part of a manifest with the first one of its page. */
 function manifestOf(block) {
-  if (/^kind: RealtimeCluster$/m.test(block.code)) return block.code;
+  if (/^kind: RealtimeCluster$/m.test(block.code)) return lastDocument(block);
   assert.ok(Object.keys(specOf(block)).length > 0 && !/^kind:/m.test(block.code),
     `Start a part of a RealtimeCluster with "spec:", so that it can be checked. ${MARKS}`);
   const first = blocks.find(({ page, language }) => page === block.page && language === "yaml") ?? block;

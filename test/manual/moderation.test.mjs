@@ -9,7 +9,6 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Starling } from "@starling/client";
 import { Backend, checkHandler } from "@starling/client/backend";
-import { WebSocket } from "ws";
 import { Gateways, KEY, sign, withTokens } from "../../client/js/test/lib/gateways.mjs";
 import { skip as withoutPostgres, startPostgres } from "../../client/js/test/lib/postgres.mjs";
 import { until } from "../../client/js/test/lib/until.mjs";
@@ -28,7 +27,7 @@ const say = (room) => room.publish("message", { text: "Hi" });
 
 /** Starts a gateway with the rules for permissions and history of a block. */
 async function start(t, manifest, settings = [], secrets = {}) {
-  const [auth, history] = manifest.split("history:").map((part) => part.match(/{channels.*/g));
+  const [auth, history] = manifest.split("history:").map((part) => part.match(/{channels.*}/g));
   const flags = [`auth.rules=[${auth}]`, `history.rules=[${history}]`, ...settings].flatMap((setting) => ["--set", setting]);
   const gateways = await Gateways.start(1, flags, (folder) => {
     const authFlags = withTokens(folder);
@@ -39,7 +38,7 @@ async function start(t, manifest, settings = [], secrets = {}) {
   t.after(() => Promise.all(clients.map((client) => client.close())).then(() => gateways.stop()));
   async function enter(channel, member, claims) {
     const getToken = () => sign(member, 600, { iat: Date.now() / 1000, ...claims });
-    const client = new Starling(`ws://${address}/ws`, { WebSocket, getToken });
+    const client = new Starling(`ws://${address}/ws`, { getToken });
     client.on("error", () => {});
     clients.push(client);
     await client.channel(channel).join();

@@ -14,6 +14,4 @@ build_starling
 
 if [ $# -eq 0 ]; then set -- *.test.mjs; fi
 # pusher-js leaves timers of 30 seconds behind.
-force=--test-force-exit
-node $force --version >/dev/null 2>&1 || force=""
-node_test $force --test-concurrency=2 "$@"
+node_test --test-force-exit --test-concurrency=2 "$@"

@@ -90,7 +90,7 @@ await bob.publish("message", { text: "hello" });
 		require.NoError(t, os.WriteFile(filepath.Join(project, name), []byte(content), 0o600))
 	}
 	run(t, project, "npm", "install", "--offline", "--omit=peer", "--no-audit", "--no-fund", file(t, "starling-client-*.tgz"))
-	output := run(t, project, "node", "--experimental-websocket", "--no-warnings", "chat.mjs")
+	output := run(t, project, "node", "chat.mjs")
 	require.Equal(t, "bob: hello\n", output)
 }
 

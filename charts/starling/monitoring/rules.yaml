@@ -275,7 +275,7 @@ groups:
         annotations:
           summary: "Webhooks to {{ $labels.webhook }} are over a minute late."
           description: >-
-            The endpoint fails or is too slow. Events are dropped after five minutes. GET /status on the admin
+            The endpoint fails or is too slow. Events are dropped once 32 MiB of them wait. GET /status on the admin
             port of {{ $labels.pod }} shows the error.
       - alert: StarlingPublishSlow
         expr: >-

@@ -30,7 +30,7 @@
 release's name. */}}
 {{- define "starling.selector" -}}
 app.kubernetes.io/name: starling-operator
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{- define "starling.definition" -}}

@@ -10,7 +10,19 @@
 {{- end }}
 {{- $pod := $template.spec }}
 {{- $_ := set $pod "serviceAccountName" (include "starling.serviceAccountName" .) }}
-{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" "priorityClassName" }}
+{{- /* The tolerations for a failed node stay, unless the values cover their taint. */}}
+{{- $tolerations := default list .Values.tolerations }}
+{{- range $own := $pod.tolerations }}
+{{- $covered := false }}
+{{- range $.Values.tolerations }}
+{{- $covered = or $covered (and (eq (default $own.key .key) $own.key) (eq (default $own.effect .effect) $own.effect)) }}
+{{- end }}
+{{- if not $covered }}
+{{- $tolerations = append $tolerations $own }}
+{{- end }}
+{{- end }}
+{{- $_ := set $pod "tolerations" $tolerations }}
+{{- range $field := list "imagePullSecrets" "nodeSelector" "affinity" "topologySpreadConstraints" "priorityClassName" }}
 {{- with get $.Values $field }}
 {{- $_ := set $pod $field . }}
 {{- end }}

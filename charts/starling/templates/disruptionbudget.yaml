@@ -3,8 +3,8 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "starling.name" (list . "starling-operator") }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "starling.name" (list . "starling-operator") | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "starling.labels" . | nindent 4 }}
 spec:

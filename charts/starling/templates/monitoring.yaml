@@ -5,8 +5,8 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "starling.name" (list $ "starling-alerts") }}
-  namespace: {{ $.Release.Namespace }}
+  name: {{ include "starling.name" (list $ "starling-alerts") | quote }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- merge (include "starling.labels" $ | fromYaml) .labels $.Values.monitoring.labels | toYaml | nindent 4 }}
 spec:
@@ -27,8 +27,8 @@ spec:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ $token }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ $token | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "starling.labels" . | nindent 4 }}
 automountServiceAccountToken: false
@@ -37,12 +37,12 @@ apiVersion: v1
 kind: Secret
 type: kubernetes.io/service-account-token
 metadata:
-  name: {{ $token }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ $token | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "starling.labels" . | nindent 4 }}
   annotations:
-    kubernetes.io/service-account.name: {{ $token }}
+    kubernetes.io/service-account.name: {{ $token | quote }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -53,18 +53,18 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ $token }}
+  name: {{ $token | quote }}
 subjects:
   - kind: ServiceAccount
-    name: {{ $token }}
-    namespace: {{ .Release.Namespace }}
+    name: {{ $token | quote }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "starling.name" (list . "starling-operator") }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "starling.name" (list . "starling-operator") | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- merge (include "starling.labels" . | fromYaml) .Values.monitoring.labels .Values.monitoring.prometheusRule.labels | toYaml | nindent 4 }}
 spec:
@@ -92,8 +92,8 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "starling.name" (list $ "starling-dashboard") }}
-  namespace: {{ $.Release.Namespace }}
+  name: {{ include "starling.name" (list $ "starling-dashboard") | quote }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- merge (include "starling.labels" $ | fromYaml) .labels | toYaml | nindent 4 }}
   {{- with .annotations }}

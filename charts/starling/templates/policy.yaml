@@ -114,7 +114,7 @@ spec:
   policyName: {{ $prefix }}{{ $schema }}
   validationActions: [Deny]
   paramRef:
-    name: {{ include "starling.serviceAccountName" . }}
-    namespace: {{ .Release.Namespace }}
+    name: {{ include "starling.serviceAccountName" . | quote }}
+    namespace: {{ .Release.Namespace | quote }}
     parameterNotFoundAction: Allow
 {{- end }}

@@ -5,7 +5,7 @@ import crypto from "node:crypto";
 import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { create } from "tar";
+import { createSync } from "tar";
 
 // Releases are reproducible, and initdb stores the time and a nonce for a login that we don't use.
 Date.now = () => Date.UTC(2026, 0);
@@ -18,8 +18,8 @@ const db = await PGlite.create(folder, { initDbStartParams: ["--wal-segsize=1"] 
 await db.close();
 
 const file = `${process.argv[2]}.${process.pid}`;
-const options = { file, cwd: folder, sync: true, gzip: true, portable: true, noMtime: true, noDirRecurse: true };
-create(options, readdirSync(folder, { recursive: true }).sort());
+const options = { file, cwd: folder, gzip: true, portable: true, noMtime: true, noDirRecurse: true };
+createSync(options, readdirSync(folder, { recursive: true }).sort());
 renameSync(file, process.argv[2]);
 rmSync(folder, { recursive: true });
 process.exit(); // PostgreSQL's timers are still set

@@ -221,6 +221,7 @@ test('gateways keep messages, memberships and functions in it, also when everyth
   await pool.query('ALTER TABLE starling.messages DROP writer');
 
   await gateways.stop();
+  await pool.query('DROP INDEX starling.messages_edited'); // as before an upgrade
   await pool.end();
   server.process.kill('SIGKILL');
   await server.ended;
@@ -228,4 +229,6 @@ test('gateways keep messages, memberships and functions in it, also when everyth
   const [second] = await backend();
   await until(() => payloads(second), (all) => all.join() === 'HTTP,SQL', 'the messages');
   assert.deepEqual((await second.memberships('chat')).memberships.map(({ member }) => member), ['ann']);
+  const index = "SELECT FROM pg_index WHERE indexrelid = to_regclass('starling.messages_edited') AND indisvalid";
+  await until(async () => (await pool.query(index)).rowCount, Boolean, 'the index');
 });

@@ -10,7 +10,7 @@ import pg from 'pg';
 import { WebSocket } from 'ws';
 import { Backend, signToken } from '../../js/dist/esm/backend.js';
 import { startDatabase } from '../dist/database/index.js';
-import { addSecrets, expansions, setAddress } from '../dist/dev/env.js';
+import { addSecrets, resolveSecrets, setAddress } from '../dist/dev/env.js';
 import { exposures, ignore } from '../dist/dev/git.js';
 import { freePort, occupy } from '../dist/ports.js';
 import { Project, SLOW, until } from './lib.mjs';
@@ -231,9 +231,35 @@ test('if Git tracks the database, its advice ends that', (t) => {
   assert.deepEqual([warnings, app.read('.starling/lock')], [[], 'changed']);
 });
 
-test('it warns of a secret that Next.js and Vite would expand', (t) => {
-  const app = new Project(t, { '.env': "PLAIN=abc\nQUOTED='ab$cd'\nOF_THE_APP=$HOME\n" });
-  assert.match(expansions(join(app.folder, '.env'), ['PLAIN', 'QUOTED']).join('\n'), /^QUOTED in .* contains a \$.*$/);
+test('it refuses a secret that programs read differently', (t) => {
+  const app = new Project(t);
+  const resolve = (line, env = {}) => {
+    app.write('.env', `${line}\r\nOF_THE_APP=$HOME#1\r\n`);
+    return resolveSecrets(join(app.folder, '.env'), ['A'], env).A;
+  };
+  for (const line of ["A='ab$cd'", 'A=ab# mine', 'export A = a b#c', 'A=`ab`', '\xef\xbb\xbfA=a#b']) {
+    assert.throws(() => resolve(line), /A in .* must .*delete it to get a new secret/, line);
+  }
+  assert.deepEqual(['A=ab # mine#1', 'A="a#b"', "\xef\xbb\xbfA='a`b'"].map((line) => resolve(line)), ['ab', 'a#b', 'a`b']);
+  assert.deepEqual([resolve('A=file', { A: 'set' }), resolve('A=file', { A: '' })], ['set', 'file']);
+});
+
+test("the gateway has the app's secrets, also after .env has changed", SLOW, async (t) => {
+  const app = new Project(t, { '.env': `STARLING_KEY: ${'k'.repeat(32)}\n` }); // only Node.js reads this form
+  let dev = await app.dev(['--', 'sh', '-c', 'echo "key $STARLING_KEY."; sleep 1000'], { STARLING_KEY: '' });
+  await until(() => dev.output, (output) => output.includes(`key ${'k'.repeat(32)}.`), 'the command');
+  const backend = backendOf(app);
+  app.write('.env', app.read('.env').replace(/k{32}/, 'n'.repeat(32)));
+  await dev.prints(/STARLING_KEY has changed/);
+  await backend.history('chat:1');
+  await dev.stop();
+
+  dev = await app.dev();
+  app.write('.env', app.read('.env').replace(/n{32}/, 'm'.repeat(32)));
+  await dev.prints(/Applied/);
+  await backendOf(app).history('chat:1');
+  await dev.stop();
+  await fails(app.starling(['dev', '--port', '0'], { STARLING_AUTH_RULES: '[]' }), /STARLING_AUTH_RULES is no longer supported/);
 });
 
 test('a command starts when .env is complete, and they end together', SLOW, async (t) => {

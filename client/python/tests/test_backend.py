@@ -154,6 +154,21 @@ def test_requests_apply_once_although_a_gateway_is_away_and_responses_are_lost(p
     assert api.delete_message(channel, message["mid"])["mid"] == message["mid"]
 
 
+def test_a_removal_or_a_new_role_is_repeated_until_it_is_confirmed(proxy, connect):
+    answers = [{"removed": True, "partial": True}, {"removed": False}]
+    proxy.answer = lambda _: httpx2.Response(200, json=answers.pop(0))
+    assert (connect(proxy.url).remove_membership("a", "ben"), answers) == ({"removed": True}, [])
+
+    api = connect(proxy.url, retries=0)
+    proxy.answer = lambda _: httpx2.Response(200, json={"partial": True})
+    for change in (api.set_membership, api.update_membership):
+        with pytest.raises(BackendError, match="not all gateways"):
+            change("a", "ben", role="guest")
+        assert change("a", "ben", muted=True) == {"partial": True}
+    proxy.answer = lambda _: httpx2.Response(200, json={"added": True, "partial": True})
+    assert api.set_membership("a", "ann", role="owner") == {"added": True, "partial": True}
+
+
 def test_errors_say_what_is_wrong_and_only_temporary_ones_are_repeated(proxy, connect):
     api = connect(proxy.url, retries=1)
     with pytest.raises(BackendError, match="is reserved") as caught:

@@ -59,7 +59,7 @@ def test_djangos_lazy_translations_are_sent_as_text(cluster, connect):
     api, room, text = connect(cluster.urls[0]), uuid.uuid4(), lazystr("Offer accepted")
     api.publish(room, "m", {"text": text})
     assert api.history(room)["messages"][0]["payload"] == {"text": "Offer accepted"}
-    token = sign_token(TOKEN_SECRET, "ann", info={"name": text})
+    token = sign_token(TOKEN_SECRET, "ann", info={"name": text}, channels=["*"])
     assert jwt.decode(token, TOKEN_SECRET, ["HS256"])["info"] == {"name": "Offer accepted"}
 
 

@@ -84,7 +84,7 @@ def test_a_silent_minute_in_a_tool_loses_nothing_even_if_it_blocks_the_event_loo
 
 
 def test_a_clients_stop_leaves_the_block(cluster, backend):
-    with client(cluster.urls[1], sign_token(TOKEN_SECRET, "ann")) as ask:
+    with client(cluster.urls[1], sign_token(TOKEN_SECRET, "ann", channels=["*"])) as ask:
         ask("join", channel="stop")
         with backend.open("stop", "turn") as answer:
             assert ask("stop", channel="stop", mid=answer.mid)["state"] == "stopped"

@@ -43,6 +43,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Degraded")].reason
       name: Reason
       type: string
+    - jsonPath: .status.address
+      name: Address
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -172,14 +175,21 @@ spec:
                             algorithm:
                               description: |-
                                 algorithm is the key's signature algorithm, if it does not follow from the key. By default,
-                                it is RS256 for RSA, ES256 for P-256, EdDSA for Ed25519, the JWK's own algorithm, or HS256
-                                for a shared secret.
+                                it is the JWK's own algorithm, that of an elliptic curve, RS256 for RSA, or HS256 for a shared
+                                secret.
                               enum:
                               - HS256
                               - HS384
                               - HS512
                               - RS256
+                              - RS384
+                              - RS512
+                              - PS256
+                              - PS384
+                              - PS512
                               - ES256
+                              - ES384
+                              - ES512
                               - EdDSA
                               type: string
                             name:
@@ -240,8 +250,8 @@ spec:
                   rules:
                     description: |-
                       rules define what members may do in which channels. With rules, everything that neither a
-                      rule nor a token allows is forbidden, so [] forbids everything. Defaults to no restrictions.
-                      Don't leave the field empty: Kubernetes then ignores it.
+                      rule nor a token allows is forbidden, so [] forbids everything. Defaults to what tokens list, or
+                      everything with type Anonymous. Don't leave the field empty: Kubernetes then ignores it.
                     items:
                       description: ChannelRule allows some members to do something
                         in some channels.
@@ -587,7 +597,7 @@ spec:
                   unfinishedBytes:
                     description: |-
                       unfinishedBytes is the maximum memory for messages that clients have only partly sent, in
-                      bytes. The first 4 KiB of each message don't count.
+                      bytes. Below 1 MiB, clients cannot compress.
                     maximum: 1073741824
                     minimum: 1024
                     type: integer
@@ -726,6 +736,23 @@ spec:
                     pattern: ^(([0-3]?[0-9]{1,3}(\.[0-9]{1,9})?s|(1h([0-5]m)?|([0-5]?[0-9]|60)m)([0-5]?[0-9](\.[0-9]{1,9})?s)?)([0-9]{1,3}ms)?|[0-3]?[0-9]{1,6}(\.[0-9]{1,6})?ms)$
                     type: string
                 type: object
+              expose:
+                description: |-
+                  expose is what ingress and httpRoute make public: All, or Clients for only the paths that
+                  clients need, without the HTTP API. Defaults to All.
+                enum:
+                - All
+                - Clients
+                type: string
+              generateSecret:
+                description: |-
+                  generateSecret is the name of a Secret that the operator creates, with STARLING_URL and a
+                  random value for each of its keys that the spec refers to. It generates a key only once, and
+                  the Secret outlasts the cluster.
+                maxLength: 253
+                minLength: 1
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                type: string
               history:
                 description: history configures which channels keep their latest messages.
                 properties:
@@ -765,11 +792,11 @@ spec:
                           type: boolean
                         keep:
                           description: |-
-                            keep is how long messages are kept in storage.postgres, in days or hours, such as 365d or 12h.
-                            messages, seconds and bytes then only limit the copy in memory. A shorter keep waits a day
-                            before it deletes more. Defaults to no copy in the database.
+                            keep is how long messages are kept in storage.postgres, in days or hours, such as 365d or 12h,
+                            or forever. messages, seconds and bytes then only limit the copy in memory. A shorter keep waits
+                            a day before it deletes more. Defaults to no copy in the database.
                           maxLength: 12
-                          pattern: ^([1-9][0-9]{0,5}h(0m(0s)?)?|([1-9][0-9]{0,3}|[1-3][0-9]{4})d)$
+                          pattern: ^([1-9][0-9]{0,5}h(0m(0s)?)?|([1-9][0-9]{0,3}|[1-3][0-9]{4})d|forever)$
                           type: string
                         messages:
                           description: messages is the maximum number of messages
@@ -781,6 +808,11 @@ spec:
                           description: |-
                             notify tells the members that a payload names in mentions or notify, in their inbox and with a
                             notice. It requires keep.
+                          type: boolean
+                        quotes:
+                          description: |-
+                            quotes lets members quote a message by its mid, and adds the original to pages. It requires
+                            keep. If your backend checks messages, it must accept the field quote.
                           type: boolean
                         search:
                           description: search lets members search the messages of
@@ -807,6 +839,8 @@ spec:
                         rule: has(self.keep) || !self.?files.orValue(false)
                       - message: search requires keep
                         rule: has(self.keep) || !self.?search.orValue(false)
+                      - message: quotes requires keep
+                        rule: has(self.keep) || !self.?quotes.orValue(false)
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
@@ -3479,7 +3513,9 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   tolerations:
-                    description: tolerations let the pods run on tainted nodes.
+                    description: |-
+                      tolerations let the pods run on tainted nodes. Unless they say otherwise, pods are evicted 30 s
+                      after their node has become unreachable or not ready.
                     items:
                       properties:
                         effect:
@@ -4749,7 +4785,7 @@ spec:
                 default: Active
                 description: |-
                   reconcilePolicy is Active, or Paused to stop the operator from changing anything. While
-                  paused, it still updates the status.
+                  paused, it still updates the status, and labels the gateways that work.
                 enum:
                 - Active
                 - Paused
@@ -4900,6 +4936,11 @@ spec:
                   rule: '!has(self.nodePort) || self.type != ''ClusterIP'''
                 - message: loadBalancerSourceRanges requires type LoadBalancer
                   rule: '!has(self.loadBalancerSourceRanges) || self.type == ''LoadBalancer'''
+              stopped:
+                description: |-
+                  stopped stops all gateways, whatever replicas and autoscaling say. The condition Stopped is true
+                  once none is left.
+                type: boolean
               storage:
                 description: storage configures the database for messages that are
                   kept.
@@ -4937,7 +4978,7 @@ spec:
                           accessKeyIDSecretRef:
                             description: |-
                               accessKeyIDSecretRef refers to the ID of a key that may put, get and delete objects. It can
-                              change while gateways run.
+                              change while gateways run. Required without podIdentity.
                             properties:
                               key:
                                 description: key is the key in the Secret's data.
@@ -4969,6 +5010,11 @@ spec:
                             minLength: 1
                             pattern: ^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?/?$
                             type: string
+                          podIdentity:
+                            description: |-
+                              podIdentity uses the cloud identity of the pod instead of a key, as on EKS. The node's is never
+                              used.
+                            type: boolean
                           prefix:
                             description: prefix begins the key of each object, such
                               as chat/. Defaults to none.
@@ -4984,8 +5030,9 @@ spec:
                             pattern: ^[A-Za-z0-9_-]+$
                             type: string
                           secretAccessKeySecretRef:
-                            description: secretAccessKeySecretRef refers to that key's
-                              secret. It can change while gateways run.
+                            description: |-
+                              secretAccessKeySecretRef refers to that key's secret. It can change while gateways run.
+                              Required without podIdentity.
                             properties:
                               key:
                                 description: key is the key in the Secret's data.
@@ -5004,11 +5051,15 @@ spec:
                             - name
                             type: object
                         required:
-                        - accessKeyIDSecretRef
                         - bucket
                         - endpoint
-                        - secretAccessKeySecretRef
                         type: object
+                        x-kubernetes-validations:
+                        - message: 'must have either accessKeyIDSecretRef and secretAccessKeySecretRef,
+                            or podIdentity: true'
+                          rule: 'self.?podIdentity.orValue(false) ? !has(self.accessKeyIDSecretRef)
+                            && !has(self.secretAccessKeySecretRef) : has(self.accessKeyIDSecretRef)
+                            && has(self.secretAccessKeySecretRef)'
                     type: object
                   postgres:
                     description: |-
@@ -5309,6 +5360,13 @@ spec:
             description: status is the state that the operator last observed. `starling
               up` ignores it.
             properties:
+              address:
+                description: |-
+                  address is where clients connect from outside, without a scheme: that of spec.ingress,
+                  spec.httpRoute or the load balancer.
+                maxLength: 512
+                minLength: 1
+                type: string
               autoscaling:
                 description: autoscaling is the latest autoscaling decision. Only
                   set with spec.autoscaling.
@@ -5521,6 +5579,28 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              generatedSecret:
+                description: generatedSecret is set once the Secret in spec.generateSecret
+                  has existed.
+                properties:
+                  keys:
+                    description: keys are those that the spec refers to, and that
+                      have existed.
+                    items:
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    type: array
+                    x-kubernetes-list-type: set
+                  name:
+                    description: name is the Secret's name.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - name
+                type: object
               handover:
                 description: handover is set while an operator with another default
                   image is taking over.

@@ -233,7 +233,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         - --secrets=/etc/starling/secrets
@@ -254,6 +254,11 @@ spec:
               fieldPath: status.podIP
         - name: GOMEMLIMIT
           value: "966367641"
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         image: registry.example.com/starling:v0.1.0
         livenessProbe:
           failureThreshold: 3
@@ -300,8 +305,8 @@ spec:
         - mountPath: /etc/starling/mesh
           name: mesh-key
           readOnly: true
-        - mountPath: /etc/starling/secrets
-          name: secrets
+        - mountPath: /etc/starling/secrets/chat-api
+          name: secrets-5883fa3db049
           readOnly: true
       enableServiceLinks: false
       securityContext:
@@ -310,6 +315,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: chat-gateway
       terminationGracePeriodSeconds: 50
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:
@@ -328,15 +342,25 @@ spec:
           - key: keys
             path: keys
           secretName: chat-gateway-mesh-key
-      - name: secrets
+      - name: secrets-5883fa3db049
         projected:
-          defaultMode: 292
+          defaultMode: 0
           sources:
+          - downwardAPI:
+              items:
+              - fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.name
+                path: '@mounted'
+          - secret:
+              name: chat-api
           - secret:
               items:
               - key: keys
-                path: chat-api/keys
+                mode: 292
+                path: keys
               name: chat-api
+              optional: true
 ---
 # no Ingress chat-gateway
 ---

@@ -234,7 +234,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         - --secrets=/etc/starling/secrets
@@ -255,6 +255,11 @@ spec:
               fieldPath: status.podIP
         - name: GOMEMLIMIT
           value: "3865470566"
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         image: registry.example.com/starling@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
         imagePullPolicy: Always
         livenessProbe:
@@ -301,8 +306,8 @@ spec:
         - mountPath: /etc/starling/mesh
           name: mesh-key
           readOnly: true
-        - mountPath: /etc/starling/secrets
-          name: secrets
+        - mountPath: /etc/starling/secrets/chat-jwt
+          name: secrets-c30677a3fb4e
           readOnly: true
       enableServiceLinks: false
       imagePullSecrets:
@@ -319,6 +324,14 @@ spec:
       tolerations:
       - key: a
         operator: Exists
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:
@@ -335,21 +348,32 @@ spec:
           - key: key
             path: keys
           secretName: own-mesh
-      - name: secrets
+      - name: secrets-c30677a3fb4e
         projected:
-          defaultMode: 292
+          defaultMode: 0
           sources:
+          - downwardAPI:
+              items:
+              - fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.name
+                path: '@mounted'
+          - secret:
+              name: chat-jwt
           - secret:
               items:
               - key: key
-                path: chat-jwt/key
+                mode: 292
+                path: key
               name: chat-jwt
+              optional: true
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   annotations:
     example.com/timeout: 1h
+    nginx.ingress.kubernetes.io/enable-access-log: "false"
   labels:
     app.kubernetes.io/instance: chat
     app.kubernetes.io/managed-by: starling-operator

@@ -233,7 +233,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         command:
@@ -253,6 +253,11 @@ spec:
               fieldPath: status.podIP
         - name: GOMEMLIMIT
           value: "966367641"
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         image: registry.example.com/starling:v0.1.0
         livenessProbe:
           failureThreshold: 3
@@ -306,6 +311,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: chat-gateway
       terminationGracePeriodSeconds: 50
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:

@@ -233,7 +233,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         - --secrets=/etc/starling/secrets
@@ -261,6 +261,11 @@ spec:
               fieldPath: spec.nodeName
         - name: OTEL_RESOURCE_ATTRIBUTES
           value: k8s.namespace.name=web,k8s.deployment.name=chat-gateway,k8s.container.name=gateway,k8s.pod.name=$(STARLING_NODE_NAME),k8s.node.name=$(KUBERNETES_NODE_NAME)
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         image: registry.example.com/starling:v0.1.0
         livenessProbe:
           failureThreshold: 3
@@ -307,8 +312,8 @@ spec:
         - mountPath: /etc/starling/mesh
           name: mesh-key
           readOnly: true
-        - mountPath: /etc/starling/secrets
-          name: secrets
+        - mountPath: /etc/starling/secrets/tempo-token
+          name: secrets-c7d319d766d6
           readOnly: true
       enableServiceLinks: false
       securityContext:
@@ -317,6 +322,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: chat-gateway
       terminationGracePeriodSeconds: 50
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:
@@ -335,14 +349,14 @@ spec:
           - key: keys
             path: keys
           secretName: chat-gateway-mesh-key
-      - name: secrets
+      - name: secrets-c7d319d766d6
         projected:
-          defaultMode: 292
           sources:
           - secret:
               items:
               - key: headers
-                path: tempo-token/headers
+                mode: 292
+                path: headers
               name: tempo-token
 ---
 # no Ingress chat-gateway

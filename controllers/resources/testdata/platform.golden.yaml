@@ -237,7 +237,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         - --secrets=/etc/starling/secrets
@@ -256,6 +256,11 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: status.podIP
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         - name: STARLING_PATH_PREFIX
           value: /realtime
         - name: GOMEMLIMIT
@@ -316,8 +321,8 @@ spec:
         - mountPath: /etc/starling/mesh
           name: mesh-key
           readOnly: true
-        - mountPath: /etc/starling/secrets
-          name: secrets
+        - mountPath: /etc/starling/secrets/company-ca
+          name: secrets-4e05f815ac5c
           readOnly: true
         - mountPath: /sockets
           name: sockets
@@ -354,6 +359,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: chat
       terminationGracePeriodSeconds: 50
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:
@@ -372,14 +386,14 @@ spec:
           - key: keys
             path: keys
           secretName: chat-gateway-mesh-key
-      - name: secrets
+      - name: secrets-4e05f815ac5c
         projected:
-          defaultMode: 292
           sources:
           - secret:
               items:
               - key: ca.crt
-                path: company-ca/ca.crt
+                mode: 292
+                path: ca.crt
               name: company-ca
       - emptyDir: {}
         name: sockets
@@ -387,6 +401,8 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
+  annotations:
+    nginx.ingress.kubernetes.io/enable-access-log: "false"
   labels:
     app.kubernetes.io/instance: chat
     app.kubernetes.io/managed-by: starling-operator

@@ -188,7 +188,7 @@ spec:
         - --listen=:8080
         - --admin-listen=:9090
         - --mesh-listen=:7946
-        - --join=chat-gateway-mesh.web.svc:7946
+        - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
         - --mesh-key-file=/etc/starling/mesh/keys
         - --log-format=json
         command:
@@ -206,6 +206,11 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: status.podIP
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              apiVersion: v1
+              fieldPath: metadata.namespace
         image: registry.example.com/starling:v0.1.0
         livenessProbe:
           failureThreshold: 3
@@ -254,6 +259,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: chat-gateway
       terminationGracePeriodSeconds: 50
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:

@@ -43,7 +43,9 @@ export async function api<T>(method: string, path: string, body?: object): Promi
 export const starling = new Starling(`ws://${location.hostname}:8080/ws`, { getToken: () => api("GET", "token") });
 // The client keeps trying, and the components show what the user needs to know.
 starling.on("error", console.warn);
-starling.on("reset", () => void restart()); // The token was somebody else's.
+const SIGNED_OUT = "You have signed out in another tab.";
+// Another tab's sign-out has closed the client, or the token was somebody else's.
+starling.on("reset", () => queueMicrotask(() => void restart(starling.status.phase === "closed" ? SIGNED_OUT : "")));
 
 // It stays set while the client tries again, so that the page does not flicker.
 let isOffline = false;
@@ -57,7 +59,7 @@ export const useOffline = () => useSyncExternalStore(onStatus, () => isOffline);
 // All tabs share one session.
 const tabs = new BroadcastChannel("session");
 tabs.onmessage = ({ data }) => {
-  if (data === "out") void restart("You have signed out in another tab.");
+  if (data === "out") void restart(SIGNED_OUT);
   else location.reload();
 };
 // The Back button must not restore a page from before a sign-out.
@@ -71,7 +73,7 @@ export function announceSignIn(): void {
 export async function signOut(): Promise<void> {
   await api("DELETE", "session");
   tabs.postMessage("out");
-  await restart();
+  await restart("", () => starling.signOut());
 }
 
 /** Why the page has started anew, for the sign-in form. */
@@ -80,10 +82,10 @@ sessionStorage.removeItem("restartReason");
 let isRestarting = false;
 
 /** Forgets everything of the person, including drafts and unsent questions, and starts anew. */
-async function restart(reason = ""): Promise<void> {
+async function restart(reason = "", end = () => starling.close()): Promise<void> {
   if (isRestarting) return;
   isRestarting = true;
-  await starling.close();
+  await end();
   // Until the page is gone, a chat could still save something.
   addEventListener("pagehide", () => {
     sessionStorage.clear();

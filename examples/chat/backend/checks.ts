@@ -3,8 +3,8 @@
 
 import type { MessageCheck, Verdict } from "@starling/client/backend";
 import { checkMessage as checkShape } from "@starling/ui/check";
-import { ONLINE, textOf } from "../shared/events";
-import { isRude } from "./words";
+import { ONLINE, textOf } from "../shared/events.ts";
+import { isRude } from "./words.ts";
 
 export function checkMessage(check: MessageCheck): Verdict {
   const reason = checkShape(check).reason ?? objection(check);

@@ -1,7 +1,7 @@
 // Empties deleted rooms in the background.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { sql, starling } from "./services";
+import { sql, starling } from "./services.ts";
 
 /** Gateways accept messages for up to a second after a removal, and a check can take two more. */
 const LAST_MESSAGES_MS = 3_000;

@@ -1,9 +1,9 @@
 // Direct messages: a room of two people, without a name or an owner.
 
 import { createHash } from "node:crypto";
-import type { Person } from "../shared/api";
-import { Refusal } from "./http";
-import { sql } from "./services";
+import type { Person } from "../shared/api.ts";
+import { Refusal } from "./http.ts";
+import { sql } from "./services.ts";
 
 /** Returns the channel of two people, and creates their room if necessary. */
 export async function directRoom(one: string, other: string): Promise<string> {

@@ -4,8 +4,11 @@ import type { NextFunction, Request, Response } from "express";
 
 /** Ends a request. The page shows the message. */
 export class Refusal extends Error {
-  constructor(readonly status: number, message: string) {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
     super(message);
+    this.status = status;
   }
 }
 

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { WebhookEvent } from "@starling/client/backend";
 import { mentionsOf } from "@starling/ui/check";
 import { plainOf } from "@starling/ui/text";
-import { summaryOf } from "../shared/events";
-import { linkToMessage } from "../shared/links";
-import { sql } from "./services";
+import { summaryOf } from "../shared/events.ts";
+import { linkToMessage } from "../shared/links.ts";
+import { sql } from "./services.ts";
 
 type Unread = Extract<WebhookEvent, { type: "messages_unread" }>;
 

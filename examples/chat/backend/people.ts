@@ -2,10 +2,10 @@
 
 import { signToken } from "@starling/client/backend";
 import express from "express";
-import type { Directory, Person, Room } from "../shared/api";
-import { Refusal } from "./http";
-import { sql, starling, TOKEN_SECRET } from "./services";
-import { signedIn, visitor } from "./sign-in";
+import type { Directory, Loss, Person, Room } from "../shared/api.ts";
+import { Refusal } from "./http.ts";
+import { sql, starling, TOKEN_SECRET } from "./services.ts";
+import { signedIn, visitor } from "./sign-in.ts";
 
 export const people = express.Router();
 
@@ -24,9 +24,13 @@ people.get("/directory", async (req, res) => {
   const everybody = id ? await allPeople() : [];
   const rooms = await sql<Room>(
     `SELECT channel, name, data->>'person' AS person,
-       (SELECT min(member) FROM starling.memberships WHERE channel = mine.channel AND role = 'moderator') AS owner
+       (SELECT min(member) FROM starling.memberships WHERE channel = mine.channel AND role = 'moderator') AS owner,
+       name IS NULL AND EXISTS (SELECT FROM starling.messages m
+         WHERE m.channel = mine.channel AND type = 'message' AND payload IS NOT NULL) AS "hasMessages"
      FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE member = $1`, id);
-  res.json({ me: everybody.find((person) => person.id === id), people: everybody, rooms } satisfies Directory);
+  const losses = await sql<Loss>(
+    `SELECT channel, name, is_deleted AS "isDeleted" FROM chat_losses WHERE person = $1 ORDER BY name`, id);
+  res.json({ me: everybody.find((person) => person.id === id), people: everybody, rooms, losses } satisfies Directory);
 });
 
 function allPeople(): Promise<Person[]> {

@@ -3,14 +3,14 @@
 
 import { randomUUID } from "node:crypto";
 import express, { type Request } from "express";
-import { NOTICES } from "../shared/events";
-import { cleanUp } from "./cleanup";
-import { directRoom } from "./direct";
-import { field, line, Refusal } from "./http";
-import { refreshPages } from "./people";
-import { type Sql, sql, transaction } from "./services";
-import { signedIn } from "./sign-in";
-import { nameFrom } from "./words";
+import { NOTICES } from "../shared/events.ts";
+import { cleanUp } from "./cleanup.ts";
+import { directRoom } from "./direct.ts";
+import { field, line, Refusal } from "./http.ts";
+import { refreshPages } from "./people.ts";
+import { type Sql, sql, transaction } from "./services.ts";
+import { signedIn } from "./sign-in.ts";
+import { nameFrom } from "./words.ts";
 
 const FORBIDDEN = "You may not change this room.";
 
@@ -31,7 +31,8 @@ rooms.post("/direct", async (req, res) => {
   res.json(await directRoom(signedIn(req).id, line(field(req, "person"))));
 });
 
-// Members may invite others, and leave. Only the owner may remove or silence others.
+// Members may leave, and invite others unless they are silenced. Only the owner may remove or
+// silence others, and undo that.
 rooms.post("/members", async (req, res) => {
   const [id, silenced] = [line(field(req, "person")), field(req, "silenced")];
   if (field(req, "remove") === true) await remove(req, id);
@@ -46,7 +47,7 @@ rooms.post("/rooms/rename", async (req, res) => {
     const name = nameFrom(field(req, "name"));
     await sql("UPDATE chat_rooms SET name = $2 WHERE channel = $1", room.channel, name);
     await sql("SELECT starling.set_room($1, $2::jsonb)", room.channel, { title: name });
-    // Earlier versions of the chat copied the title to each membership, where it takes precedence.
+    // A title in a membership's data would take precedence.
     await sql(
       `SELECT starling.update_member(channel, member, data => 'null')
        FROM starling.memberships WHERE channel = $1 AND data IS NOT NULL`, room.channel);
@@ -58,16 +59,28 @@ rooms.post("/rooms/rename", async (req, res) => {
 rooms.post("/rooms/delete", async (req, res) => {
   await change(req, async (sql, room) => {
     if (!room.isMine) throw new Refusal(403, FORBIDDEN);
+    await noteLoss(sql, room, room.members.filter((id) => id !== signedIn(req).id), { isDeleted: true });
     await deleteRoom(sql, room);
   });
   cleanUp();
   res.json(null);
 });
 
+rooms.post("/rooms/dismiss", async (req, res) => {
+  const me = signedIn(req);
+  await sql("DELETE FROM chat_losses WHERE person = $1 AND channel = $2", me.id, line(field(req, "channel")));
+  refreshPages([me.id]);
+  res.json(null);
+});
+
 async function invite(req: Request, id: string): Promise<void> {
   const name = await nameOf(id);
   await change(req, async (sql, room) => {
+    if (room.isSilenced) throw new Refusal(403, "You can't invite people while you are silenced.");
     if (room.members.includes(id)) return;
+    const bans = await sql("DELETE FROM chat_bans WHERE channel = $1 AND person = $2 RETURNING true", room.channel, id);
+    if (bans.length > 0 && !room.isMine) throw new Refusal(403, "Only the owner can invite this person again.");
+    await sql("DELETE FROM chat_losses WHERE channel = $1 AND person = $2", room.channel, id);
     // With caught_up, earlier messages are not unread for the new member.
     await sql("SELECT starling.set_member($1, $2, caught_up => true)", room.channel, id);
     await announce(sql, room, `${isolate(signedIn(req).name)} invited ${isolate(name)}`);
@@ -90,6 +103,10 @@ async function remove(req: Request, id: string): Promise<void> {
     const [heir] = room.members.filter((member) => member !== id);
     if (!heir) return deleteRoom(sql, room);
     await sql("SELECT starling.remove_member($1, $2)", room.channel, id);
+    if (id !== me.id || room.isSilenced) {
+      await sql("INSERT INTO chat_bans VALUES ($1, $2) ON CONFLICT DO NOTHING", room.channel, id);
+    }
+    if (id !== me.id) await noteLoss(sql, room, [id], { isDeleted: false });
     await announce(sql, room, id === me.id ? `${isolate(name)} left` : `${isolate(me.name)} removed ${isolate(name)}`);
     if (id === me.id && room.isMine) await handOver(sql, room, heir);
   });
@@ -103,10 +120,18 @@ async function handOver(sql: Sql, room: LockedRoom, heir: string): Promise<void>
   if (owner) await announce(sql, room, `${isolate(owner.name)} is now the owner`);
 }
 
+/** Tells people that they have lost a room, also if they only come back next week. */
+async function noteLoss(sql: Sql, room: LockedRoom, ids: string[], { isDeleted }: { isDeleted: boolean }) {
+  await sql(
+    `INSERT INTO chat_losses SELECT unnest($2::text[]), channel, name, $3 FROM chat_rooms WHERE channel = $1
+     ON CONFLICT DO NOTHING`, room.channel, ids, isDeleted);
+}
+
 async function deleteRoom(sql: Sql, { channel }: LockedRoom): Promise<void> {
   await sql("SELECT starling.remove_member(channel, member) FROM starling.memberships WHERE channel = $1", channel);
   await sql("SELECT starling.set_room($1, 'null')", channel);
   await sql("DELETE FROM chat_rooms WHERE channel = $1", channel);
+  await sql("DELETE FROM chat_bans WHERE channel = $1", channel);
   await sql("INSERT INTO chat_deleted_rooms VALUES ($1)", channel);
 }
 
@@ -114,6 +139,8 @@ interface LockedRoom {
   channel: string;
   /** Whether the request is from the owner. */
   isMine: boolean;
+  /** Whether it is from a silenced member. */
+  isSilenced: boolean;
   /** Their ids, in the order in which they joined. The silenced come last. */
   members: string[];
 }
@@ -140,7 +167,8 @@ async function lockRoom(sql: Sql, req: Request): Promise<LockedRoom> {
     channel);
   const mine = rows.find(({ member }) => member === me.id);
   if (!room || !mine || !rows.some(({ role }) => role === "moderator")) throw new Refusal(403, FORBIDDEN);
-  return { channel, isMine: mine.role === "moderator", members: rows.map(({ member }) => member) };
+  const members = rows.map(({ member }) => member);
+  return { channel, isMine: mine.role === "moderator", isSilenced: mine.role === "silenced", members };
 }
 
 async function nameOf(id: string): Promise<string> {

@@ -2,11 +2,11 @@
 // with SAMPLES=on, which `make chat` sets. Your own app does not need this file.
 
 import { randomBytes } from "node:crypto";
-import type { Person } from "../shared/api";
-import { type Attachment, type Content, GENERAL } from "../shared/events";
-import { directRoom } from "./direct";
-import { type Sql, sql, starling, transaction } from "./services";
-import { loginOf } from "./words";
+import type { Person } from "../shared/api.ts";
+import { type Attachment, type Content, GENERAL } from "../shared/events.ts";
+import { directRoom } from "./direct.ts";
+import { type Sql, sql, starling, transaction } from "./services.ts";
+import { loginOf } from "./words.ts";
 
 const IS_ON = process.env.SAMPLES === "on";
 const ADA = { id: "sample-ada", name: "Ada (demo)", avatar: "/avatars/2.svg" };

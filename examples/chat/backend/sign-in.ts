@@ -6,14 +6,15 @@ import { randomUUID, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
 import session from "cookie-session";
 import express, { type Request } from "express";
-import type { Person } from "../shared/api";
-import { GENERAL, ONLINE } from "../shared/events";
-import { field, Refusal } from "./http";
-import { joinSamples } from "./samples";
-import { sql, TOKEN_SECRET } from "./services";
-import { loginOf, nameFrom } from "./words";
+import type { Person } from "../shared/api.ts";
+import { GENERAL, ONLINE } from "../shared/events.ts";
+import { field, Refusal } from "./http.ts";
+import { joinSamples } from "./samples.ts";
+import { sql, TOKEN_SECRET } from "./services.ts";
+import { loginOf, nameFrom } from "./words.ts";
 
 const TAKEN = "This name is taken, and has another password.";
+const SIMILAR = "This name looks too much like that of somebody else.";
 const hash = promisify<string, string, number, Buffer>(scrypt);
 
 /** Returns who has sent a request, if anybody is signed in. */
@@ -51,7 +52,10 @@ signIn.delete("/session", (req, res) => {
 async function findAccount(name: string, password: string): Promise<Person | undefined> {
   const [known] = await sql<Person & { password: Buffer }>("SELECT * FROM chat_people WHERE login = $1", loginOf(name));
   if (!known) return undefined;
-  if (!timingSafeEqual(known.password, await hash(password, known.id, 32))) throw new Refusal(403, TAKEN);
+  if (!timingSafeEqual(known.password, await hash(password, known.id, 32))) {
+    const isSame = known.name.normalize().toLowerCase() === name.normalize().toLowerCase();
+    throw new Refusal(403, isSame ? TAKEN : SIMILAR);
+  }
   return { id: known.id, name: known.name, avatar: known.avatar };
 }
 

@@ -2,7 +2,7 @@
 // again.
 
 import type { WebhookEvent } from "@starling/client/backend";
-import { mailUnread } from "./mail";
+import { mailUnread } from "./mail.ts";
 
 export async function handleEvent(event: WebhookEvent): Promise<void> {
   if (event.type === "messages_unread") await mailUnread(event);

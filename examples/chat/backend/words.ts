@@ -1,7 +1,7 @@
 // Which names and words are allowed.
 
 import unhomoglyph from "unhomoglyph";
-import { line, Refusal } from "./http";
+import { line, Refusal } from "./http.ts";
 
 /**
  * Returns a text for comparisons: without case and invisible characters, and with Latin letters for

@@ -2,8 +2,8 @@
 // backend/webhooks.ts, and add `client_event` to the webhook's events in cluster.yaml.
 
 import type { WebhookEvent } from "@starling/client/backend";
-import { starling } from "../backend/services";
-import { textOf } from "../shared/events";
+import { starling } from "../backend/services.ts";
+import { textOf } from "../shared/events.ts";
 
 /** Only the messages of clients cause `client_event`, so a bot never answers itself. */
 export async function answerCommand(event: WebhookEvent): Promise<void> {

@@ -4,7 +4,7 @@
 import { randomUUID } from "node:crypto";
 import { signToken } from "@starling/client/backend";
 import express, { type Router } from "express";
-import { type Sql, TOKEN_SECRET, transaction } from "../backend/services";
+import { type Sql, TOKEN_SECRET, transaction } from "../backend/services.ts";
 
 /** A member can be in 5,000 rooms, so the team only stays in those of the latest visitors. */
 const OPEN_ROOMS = 2000;

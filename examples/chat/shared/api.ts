@@ -12,10 +12,20 @@ export interface Room {
   name: string | null;
   owner: string | null;
   person: string | null;
+  /** Whether direct messages have any message or reply. */
+  hasMessages: boolean;
+}
+
+/** A room that was deleted, or from which the person was removed. */
+export interface Loss {
+  channel: string;
+  name: string;
+  isDeleted: boolean;
 }
 
 export interface Directory {
   me?: Person;
   people: Person[];
   rooms: Room[];
+  losses: Loss[];
 }

@@ -1,10 +1,11 @@
 import { Chat, Dialog, IconButton, type RoomInfo, useRooms } from "@starling/ui";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import type { Person } from "../shared/api";
 import { OnlineAvatar } from "./parts";
+import { Losses } from "./rooms/Losses";
 import { NewChat } from "./rooms/NewChat";
 import { signOut, UNREACHABLE } from "./state/chat";
-import { useDirectory } from "./state/directory";
+import { reloadDirectory, useDirectory } from "./state/directory";
 import { goTo, usePlace } from "./state/place";
 
 /** Adds new rooms and an account to <Chat>. */
@@ -15,10 +16,17 @@ export function App({ me }: { me: Person }) {
   const [dialog, setDialog] = useState<"new" | "still signed in">();
   const close = () => setDialog(undefined);
 
+  // Replies are never a room's last message, so only the backend knows whether one without any is empty.
+  const unsure = rooms.filter(({ channel, last }) => !last && room(channel)?.person);
+  const question = unsure.map(({ channel, mentions }) => `${channel} ${mentions}`).join();
+  useEffect(() => {
+    if (question) void reloadDirectory();
+  }, [question]);
+
   /** Direct messages appear for the other person with the first one. */
   function isListed({ channel, last }: RoomInfo): boolean {
     const known = room(channel);
-    return known !== undefined && (!known.person || last !== undefined || channel === place?.channel);
+    return known !== undefined && (!known.person || known.hasMessages || Boolean(last) || channel === place?.channel);
   }
 
   const unread = rooms.filter((one) => isListed(one) && (one.mentions || (one.unread > 0 && !one.muted))).length;
@@ -38,7 +46,9 @@ export function App({ me }: { me: Person }) {
   return (
     <main className="app">
       <title>{unread > 0 ? `(${unread}) Starling chat` : "Starling chat"}</title>
-      <Chat place={place} onNavigate={goTo} filter={isListed} header={header} footer={footer} autoFocus />
+      <Chat place={place} onNavigate={goTo} filter={isListed} header={header} footer={footer} autoFocus>
+        <Losses />
+      </Chat>
       {dialog === "new" && <NewChat onClose={close} />}
       {dialog === "still signed in" && <Dialog title="You are still signed in" onClose={close}>{UNREACHABLE}</Dialog>}
     </main>

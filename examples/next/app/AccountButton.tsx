@@ -6,5 +6,6 @@ import { switchAccount } from "./actions";
 
 /** Signs in to an account, or out without one. */
 export function AccountButton({ account, children }: { account?: string; children: ReactNode }): ReactNode {
-  return <form action={() => switchAccount(account).then(sessionChanged)}><button>{children}</button></form>;
+  const action = () => switchAccount(account).then(() => sessionChanged(account ? "in" : "out"));
+  return <form action={action}><button>{children}</button></form>;
 }

@@ -17,8 +17,8 @@ async function getToken(): Promise<string> {
 }
 
 /** Call this after a sign-in or sign-out. It reaches all tabs, also this one. */
-export function sessionChanged(): void {
-  new BroadcastChannel("session").postMessage("");
+export function sessionChanged(how: "in" | "out"): void {
+  new BroadcastChannel("session").postMessage(how);
 }
 
 export function Provider({ url, user, children }: { url: string; user?: string; children: ReactNode }): ReactNode {
@@ -27,7 +27,10 @@ export function Provider({ url, user, children }: { url: string; user?: string; 
   // Each tab has its own connection, which would stay signed in until its token expires.
   useEffect(() => {
     const tabs = new BroadcastChannel("session");
-    tabs.onmessage = () => starling.close().then(() => location.replace("/"));
+    tabs.onmessage = async ({ data }) => {
+      await (data === "out" ? starling.signOut() : starling.close());
+      location.replace("/");
+    };
     // A page that the Back button restores may have missed the message.
     window.onpageshow = ({ persisted }) => persisted && location.reload();
     return () => tabs.close();

@@ -27,7 +27,8 @@ type BatchOptions[Q, A any] struct {
 	// Each call then has the whole Timeout, also one that repeats a part. Optional.
 	Patience time.Duration
 	// Hold is how long a call that is not full counts as open at least, so that more questions share
-	// the next one. It does not delay the call's answers. Optional.
+	// the next one. It does not delay the call's answers, and only applies while several owners
+	// ask. Optional.
 	Hold time.Duration
 	// Keys returns what can make a question fail or hang, such as its member and its room. Optional.
 	Keys func(Q) []Key
@@ -63,6 +64,9 @@ type batcher[Q, A any] struct {
 	// expected is the time from [Batcher.Expect], and isGathering is set while questions wait for it.
 	expected    time.Time
 	isGathering bool
+	// owner has asked last, at askedAt. sharedAt is when another owner last did.
+	owner             string
+	askedAt, sharedAt time.Time
 }
 
 // An order has the questions of one caller. batcher.mu protects it.
@@ -180,6 +184,10 @@ func (b *batcher[Q, A]) Wait() {
 func (b *batcher[Q, A]) add(owner string, o *order[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if owner != b.owner {
+		b.owner, b.sharedAt = owner, b.askedAt
+	}
+	b.askedAt = time.Now()
 	mayStart := false // saves a search through a crowd that waits for one channel's share
 	for i, question := range o.questions {
 		keys := b.opts.Keys(question)
@@ -241,6 +249,9 @@ func (b *batcher[Q, A]) start() {
 // the cause then, and splitting would only multiply the calls.
 func (b *batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.failures <= b.opts.Parts }
 
+// sharedHolds is for how many times [BatchOptions.Hold] after a question others are expected.
+const sharedHolds = 4
+
 // run makes a call, and then starts the next ones.
 func (b *batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline time.Time) {
 	begin := time.Now()
@@ -260,9 +271,10 @@ func (b *batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline ti
 	if err != nil && !b.maySplit() {
 		b.answer(b.scheduler.drain(Split), nil, err)
 	}
+	isShared := end.Sub(b.sharedAt) < sharedHolds*b.opts.Hold
 	b.mu.Unlock()
 
-	if !batch.isFull {
+	if isFull := batch.isFull || b.opts.MaxCost > 0 && batch.cost >= b.opts.MaxCost; isShared && !isFull {
 		sleep.For(b.ctx, b.opts.Hold-end.Sub(begin))
 	}
 

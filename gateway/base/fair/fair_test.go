@@ -108,8 +108,11 @@ func TestHeldCallsCollectQuestionsButDelayNoAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBatcher(t, fair.BatchOptions[time.Duration, int]{Items: 100, Hold: delay})
 		begin := time.Now()
-		_, _ = b.Ask(t.Context(), "ann", 0)
-		require.Zero(t, time.Since(begin))
+		for _, owner := range []string{"bob", "bob", "bob", "ann"} {
+			_, _ = b.Ask(t.Context(), owner, 0)
+			synctest.Wait()
+		}
+		require.Zero(t, time.Since(begin), "an owner who is alone never waits")
 		var all sync.WaitGroup
 		sizes := make([]int, 3)
 		for i := range sizes {

@@ -14,7 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/limits"
 )
 
-var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+var start = time.Now().Add(24 * time.Hour) // after any limiter was made
 
 func TestKeyedBurstThenRate(t *testing.T) {
 	l := limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 4, Burst: 3, MaxKeys: 100})

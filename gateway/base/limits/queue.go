@@ -22,8 +22,7 @@ type QueueOptions struct {
 // staggered retry times, at which there should be room again. All methods are safe for concurrent
 // use. Times should not go backwards much.
 type AcceptQueue struct {
-	opts   QueueOptions
-	shares *Keyed[string]
+	opts QueueOptions
 
 	mu      sync.Mutex
 	limiter *rate.Limiter
@@ -36,16 +35,14 @@ type AcceptQueue struct {
 // NewAcceptQueue returns an empty queue.
 func NewAcceptQueue(opts QueueOptions) *AcceptQueue {
 	return &AcceptQueue{
-		opts: opts, shares: NewShares(opts.PerSecond),
-		limiter: rate.NewLimiter(rate.Limit(opts.PerSecond), max(1, opts.PerSecond/10)),
+		opts: opts, limiter: rate.NewLimiter(rate.Limit(opts.PerSecond), max(1, opts.PerSecond/10)),
 	}
 }
 
-// IsOverShare reports whether a member's new connection must not arrive, because the queue is half
-// full and the member has had its share: see [NewShares].
-func (q *AcceptQueue) IsOverShare(member string, now time.Time) bool {
+// IsHalfFull reports whether half of the queue is in use.
+func (q *AcceptQueue) IsHalfFull(now time.Time) bool {
 	half := (float64(q.limiter.Burst()) - q.capacity()) / 2 // each waiting connection owes a token
-	return q.limiter.TokensAt(now) < half && q.shares.Take(member, now) > 0
+	return q.limiter.TokensAt(now) < half
 }
 
 // capacity returns how many connections can wait.

@@ -73,6 +73,32 @@ func Text(value []byte) []byte {
 	return unquote(value)
 }
 
+// Outermost returns a copy of a text in which the lists and objects inside the outermost one are
+// empty, and how deeply the text is nested. Unlike the other functions, it accepts invalid JSON.
+func Outermost(text []byte) (outer []byte, levels int) {
+	depth, inString, isEscaped := 0, false, false
+	for _, c := range text {
+		before := depth
+		switch {
+		case isEscaped:
+			isEscaped = false
+		case c == '"':
+			inString = !inString
+		case inString:
+			isEscaped = c == '\\'
+		case c == '[' || c == '{':
+			depth++
+		case c == ']' || c == '}':
+			depth--
+		}
+		levels = max(levels, depth)
+		if min(before, depth) <= 1 {
+			outer = append(outer, c)
+		}
+	}
+	return outer, levels
+}
+
 // valueLen returns the length of the JSON value at the start of b.
 func valueLen(b []byte) int {
 	switch b[0] {

@@ -124,3 +124,60 @@ func TestRunLogsEachErrorOnce(t *testing.T) {
 		require.Equal(t, 1, strings.Count(text.String(), "files reloaded"))
 	})
 }
+
+func TestAKeyEndsWhenTwoSuccessiveChecksLackIt(t *testing.T) {
+	const gone = "no file"
+	for name, test := range map[string]struct {
+		path, file string
+		reads      []string
+		want       string
+	}{
+		"deleted line":   {".env/A", ".env", []string{"B=1", "B=1"}, ""},
+		"empty file":     {".env/A", ".env", []string{"", ""}, ""},
+		"emptied":        {".env/A", ".env", []string{"A=", "A="}, ""},
+		"invalid":        {".env/A", ".env", []string{"A=bad", "A=bad"}, ""},
+		"commented out":  {".env/A", ".env", []string{"#A=key\nA='", "#A=key\nA='"}, ""},
+		"deleted file":   {"chat/A", "chat/A", []string{gone, gone}, ""},
+		"only once":      {".env/A", ".env", []string{"", "A=key", ""}, "key"},
+		"not successive": {".env/A", ".env", []string{"", gone, ""}, "key"},
+		"typo beside it": {".env/A", ".env", []string{`A="key`, `A="key`}, "key"},
+		"missing .env":   {".env/A", ".env", []string{gone, gone, gone}, "key"},
+		"unreadable":     {".env/A", ".env", []string{"\x00", "\x00"}, "key"},
+		"missing Secret": {"chat/A", "chat", []string{gone, gone, gone}, "key"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			restore := func() {
+				require.NoError(t, os.MkdirAll("chat", 0o700))
+				write(t, "chat/A", "key")
+				write(t, ".env", "A=key")
+			}
+			restore()
+			f, err := OpenKeys("keys", test.path, func(content []byte) (string, error) {
+				if string(content) == "bad" {
+					return "", errNotText
+				}
+				return string(content), nil
+			}, func(key string, text []byte) string {
+				if !bytes.Contains(text, []byte(key)) {
+					return ""
+				}
+				return key
+			})
+			require.NoError(t, err)
+			for _, text := range test.reads {
+				require.NoError(t, os.RemoveAll(test.file))
+				if text != gone {
+					write(t, test.file, text)
+				}
+				_, err = f.Check()
+			}
+			require.Error(t, err, "it is reported")
+			require.Equal(t, []string{test.want, "key"}, []string{f.Value(), f.LastValid()})
+			restore()
+			_, err = f.Check()
+			require.NoError(t, err)
+			require.Equal(t, "key", f.Value())
+		})
+	}
+}

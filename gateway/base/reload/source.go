@@ -1,6 +1,8 @@
 package reload
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -25,23 +27,52 @@ func Read(path string) ([]byte, error) {
 		value, isSet := os.LookupEnv(name)
 		return variable(name, "the environment", value, isSet)
 	}
-	file, name := filepath.Dir(path), filepath.Base(path)
-	if !IsFile(file) {
-		return readFile(path)
+	parent := filepath.Dir(path)
+	if IsFile(parent) {
+		return readVariable(parent, filepath.Base(path))
 	}
+	content, err := readFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		if _, missing := os.Stat(parent); missing == nil {
+			err = invalidError{error: err}
+		}
+	}
+	return content, err
+}
+
+// An invalidError says that a secret is deleted or wrong, although its place can be read.
+type invalidError struct {
+	error
+	// text is what may have been meant as the secret.
+	text []byte
+}
+
+// Unwrap returns the cause.
+func (e invalidError) Unwrap() error { return e.error }
+
+func readVariable(file, name string) ([]byte, error) {
 	content, err := readFile(file)
 	if err != nil {
 		return nil, err
 	}
+	if bytes.IndexByte(decode(content), 0) >= 0 {
+		return nil, fmt.Errorf("%s must be saved as UTF-8, or as UTF-16 with a byte order mark", file)
+	}
 	values, invalid := Variables(content)
 	if line := invalid[name]; line > 0 {
-		return nil, fmt.Errorf("%s: line %d: must be %s=VALUE, with matching quotes or none", file, line, name)
+		err := fmt.Errorf("%s: line %d: must be %s=VALUE, with matching quotes or none", file, line, name)
+		return nil, invalidError{err, content}
 	}
 	value, isSet := values[name]
 	if strings.HasPrefix(value, "-----BEGIN ") && !strings.Contains(value, "-----END ") {
-		return nil, fmt.Errorf("variable %s in %s must have quotes around all lines of its value", name, file)
+		err := fmt.Errorf("variable %s in %s must have quotes around all lines of its value", name, file)
+		return nil, invalidError{err, content}
 	}
-	return variable(name, file, value, isSet)
+	secret, err := variable(name, file, value, isSet)
+	if err != nil {
+		return nil, invalidError{err, []byte(value)}
+	}
+	return secret, nil
 }
 
 // IsFile reports whether a path is a regular file, or a link to one.
@@ -63,6 +94,9 @@ func readFile(path string) ([]byte, error) {
 	if len(content) > MaxBytes {
 		return nil, fmt.Errorf("%s is over the limit of %d bytes", path, MaxBytes)
 	}
+	if err := CheckText(content); err != nil {
+		return nil, invalidError{fmt.Errorf("%s %w", path, err), content}
+	}
 	return content, nil
 }
 
@@ -72,11 +106,15 @@ type missingError struct{ error }
 // Unwrap returns [fs.ErrNotExist].
 func (missingError) Unwrap() error { return fs.ErrNotExist }
 
-// unexpanded is a reference to another variable, which a platform or a shell has not replaced.
+// unexpanded is a reference to another variable, which a platform or a shell has not replaced. As
+// a key, anybody could guess it.
 var unexpanded = regexp.MustCompile(`^\$(?:\{.*\}|\(.*\)|[A-Z_][A-Z0-9_]*)$`)
 
 // variable returns the value of a variable as the content of a file.
 func variable(name, place, value string, isSet bool) ([]byte, error) {
+	if err := CheckText([]byte(value)); err != nil {
+		return nil, fmt.Errorf("variable %s in %s %w", name, place, err)
+	}
 	switch text := strings.TrimSpace(string(Text([]byte(value)))); {
 	case !isSet:
 		return nil, missingError{fmt.Errorf("variable %s is not set in %s", name, place)}

@@ -4,8 +4,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 )
@@ -44,6 +44,9 @@ func TestMistakesNameTheCauseButNotTheSecret(t *testing.T) {
 		"A: hunter2":                                        "line 1: must be A=VALUE",
 		"B=hunter2":                                         "variable A is not set in " + file,
 		"A=\" \"":                                           "variable A is empty in " + file,
+		"A=“hunter2”":                                       "not typographic ones",
+		"\ufeffB=1\n\ufeffA=hunter2":                        "byte order mark (U+FEFF) after its start",
+		"A\x00=\x00s\x00":                                   "must be saved as UTF-8",
 		"A=A=hunter2":                                       "must only have the value, without A= before it",
 		"A=${{hunter2.URL}}\n":                              "not a reference",
 	} {
@@ -85,7 +88,7 @@ func FuzzVariables(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content string) {
 		before, _ := Variables([]byte(content))
-		if strings.Contains(content, "\x00") {
+		if !utf8.ValidString(content) { // it may be UTF-16
 			return
 		}
 		after, _ := Variables([]byte(content + "\nADDED=value\n"))

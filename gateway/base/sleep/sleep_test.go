@@ -26,3 +26,20 @@ func TestFor(t *testing.T) {
 		}
 	})
 }
+
+func TestBackoffDoublesUpToItsLimit(t *testing.T) {
+	for failures, want := range map[int]float64{0: 1, 1: 1, 2: 2, 5: 16, 6: 30, 1 << 30: 30} {
+		require.InDelta(t, want, Backoff(time.Second, 30*time.Second, failures).Seconds(), 0, "%d failures", failures)
+	}
+}
+
+func TestJitterSpreadsRetries(t *testing.T) {
+	seen := map[time.Duration]bool{}
+	for range 100 {
+		d := Jitter(time.Second)
+		require.GreaterOrEqual(t, d, time.Second/2)
+		require.LessOrEqual(t, d, time.Second)
+		seen[d] = true
+	}
+	require.Greater(t, len(seen), 50)
+}

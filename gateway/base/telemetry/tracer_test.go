@@ -24,7 +24,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/test/otlp"
+	"github.com/starling-realtime/starling/internal/otlp"
 )
 
 const patience = 20 * time.Second

@@ -1,12 +1,12 @@
 package actions
 
 import (
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
-// CheckAbout returns an error if a message cannot be published with [hub.PublishOptions.About]. The
-// JavaScript client looks for the word "about" in the one with [protocol.CodeUnavailable].
+// CheckAbout returns an error if a message cannot be published with [hub.PublishOptions.About].
+// Clients of ed88f1f2 look for the word "about" in the one with [protocol.CodeUnavailable].
 func (a *Actions) CheckAbout(channel string, scope *hub.PublishOptions) *protocol.Error {
 	switch {
 	case scope.About == "":
@@ -16,8 +16,8 @@ func (a *Actions) CheckAbout(channel string, scope *hub.PublishOptions) *protoco
 	case !a.HasHistory(channel):
 		return protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: about needs one", channel)
 	case !a.opts.History.AllHaveHistory(channel):
-		return unavailable("about cannot be used while a gateway with other history rules is connected: " +
-			"try again after the rollout")
+		return unavailable("about cannot be used while a gateway with other history rules is connected: "+
+			"try again after the rollout").Because(protocol.ReasonRulesDiffer, protocol.ScopeRequest)
 	}
 	return nil
 }

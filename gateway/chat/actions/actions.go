@@ -14,10 +14,11 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
@@ -50,17 +51,18 @@ type Output interface {
 	AwaitRoom(ctx context.Context) error
 }
 
-// A Rate limits how often something happens. PerSecond 0 means unlimited.
-type Rate struct{ PerSecond, Burst int }
-
 // Limits are the limits on client requests.
 type Limits struct {
 	ChannelsPerConnection int
 	// JoinsPerSecond applies to all connections together, JoinsPerConnection to each one after an
 	// initial burst of ChannelsPerConnection.
 	JoinsPerSecond, JoinsPerConnection int
-	// MessagesPerConnection limits publish, typing and update requests.
-	MessagesPerConnection Rate
+	// MessagesPerConnection and MessagesPerMember limit publish, typing and update requests.
+	MessagesPerConnection, MessagesPerMember limits.Rate
+	// AcceptPerSecond is the gateway's rate of new connections, of which each member has a share.
+	AcceptPerSecond int
+	// Allowances is how many members' allowances are remembered. Optional.
+	Allowances int
 	// MemberChannels is how many channels one member may join. The hub enforces it; here it is only
 	// for error messages.
 	MemberChannels int
@@ -69,19 +71,19 @@ type Limits struct {
 	QueueBytes int
 }
 
-// joinBurst returns how many joins of one connection may come at once.
-func (l *Limits) joinBurst() int { return max(l.ChannelsPerConnection, l.JoinsPerConnection) }
+// joins returns the rate of one connection's joins.
+func (l *Limits) joins() limits.Rate {
+	return limits.Rate{PerSecond: l.JoinsPerConnection, Burst: max(l.ChannelsPerConnection, l.JoinsPerConnection)}
+}
 
-// Options configure [Actions]. All fields except Peers, Members, Channels and History are
-// required.
+// Options configure [Actions]. All fields except Peers, Channels and History are required.
 type Options struct {
 	Hub    *hub.Hub
 	Peers  Peers
 	Output Output
 	Limits Limits
-	// Members and Channels limit publish, typing and update requests per member and per channel. Nil
-	// means unlimited.
-	Members, Channels *limits.Keyed[string]
+	// Channels limits publish, typing and update requests per channel. Nil means unlimited.
+	Channels *limits.Keyed[string]
 	// History is nil if no channel has history.
 	History *history.History
 	// Checks accepts messages and data. Sources has those that rules use. Both are optional.
@@ -105,17 +107,15 @@ type Options struct {
 
 // Actions are the operations of clients and backends. All methods are safe for concurrent use.
 type Actions struct {
-	opts Options
-	// joins is the gateway's rate, and joinShares each member's share of it. entries limits how often
-	// a member's joins change the presence of one channel, which all of its clients hear of.
-	joins      *rate.Limiter
-	joinShares *limits.Keyed[string]
-	entries    *limits.Keyed[[2]string]
-	// writers has each member's allowance for storing, and reserves that for an outage.
-	writers, reserves *limits.Keyed[string]
-	budget            Budget
-	metrics           metrics
-	ctx               context.Context //nolint:containedctx // ends all waits when the gateway closes
+	opts    Options
+	members *allowance.Members
+	// joins is the gateway's rate. entries limits how often a member's joins change the presence of
+	// one channel, which all of its clients hear of.
+	joins   *rate.Limiter
+	entries *limits.Keyed[[2]string]
+	budget  Budget
+	metrics metrics
+	ctx     context.Context //nolint:containedctx // ends all waits when the gateway closes
 
 	discards discards
 
@@ -128,20 +128,29 @@ type Actions struct {
 func New(ctx context.Context, opts Options) *Actions {
 	a := &Actions{
 		opts: opts, ctx: ctx, metrics: newMetrics(opts.Registerer),
-		joins:      rate.NewLimiter(rate.Limit(opts.Limits.JoinsPerSecond), 2*opts.Limits.JoinsPerSecond),
-		joinShares: limits.NewShares(opts.Limits.JoinsPerSecond),
+		joins: rate.NewLimiter(rate.Limit(opts.Limits.JoinsPerSecond), 2*opts.Limits.JoinsPerSecond),
 		entries: limits.NewKeyed[[2]string](limits.KeyedOptions{
-			PerSecond: opts.Limits.JoinsPerConnection, Burst: opts.Limits.joinBurst(), MaxKeys: limits.ManyKeys,
+			PerSecond: opts.Limits.JoinsPerConnection, Burst: opts.Limits.joins().Burst, MaxKeys: limits.ManyKeys,
 		}),
-		writers: newAllowance(storedBurst, storedPerSecond), reserves: newAllowance(reserveRows, reservePerSecond),
 	}
+	a.members = allowance.New(allowance.Options{
+		Messages: opts.Limits.MessagesPerMember, Pace: a.Pace(),
+		JoinsPerSecond: opts.Limits.JoinsPerSecond, AcceptPerSecond: opts.Limits.AcceptPerSecond,
+		MaxMembers: opts.Limits.Allowances, OnEvict: func() { opts.OnLimit("rateLimiters") },
+	})
 	a.budget = Budget{
-		actions: a, readers: make(map[string]account), busy: make(map[line]chan struct{}),
+		actions: a, busy: make(map[line]chan struct{}),
 		large: fair.NewGate(1), admission: newAdmission(opts.History.AnsweredReads),
 	}
 	a.discards.seed = maphash.MakeSeed()
 	return a
 }
+
+// Allowances returns those of the gateway's members.
+func (a *Actions) Allowances() *allowance.Members { return a.members }
+
+// now returns the clock's time for a [limits.Bucket].
+func (a *Actions) now() time.Duration { return time.Duration(a.opts.Clock()) * time.Millisecond }
 
 // A Message is an authorized message to publish.
 type Message struct {
@@ -162,8 +171,8 @@ type Message struct {
 	// Span is nil if the publish is not traced.
 	Span *telemetry.Span
 
-	// repeats is the ID of the message whose key this one has, if that has saved it a check. It must
-	// not be published, even if the key is forgotten meanwhile.
+	// repeats is the ID of the message whose key this one has, if that has saved it a check, or
+	// if it is a late retry. It must not be published, even if the key is forgotten meanwhile.
 	repeats string
 }
 
@@ -247,7 +256,7 @@ func (a *Actions) CatchUp(ctx context.Context, channels ...string) {
 func (a *Actions) TakeJoins(member string, joins int) (wait time.Duration) {
 	now, burst := time.Now(), a.joins.Burst()
 	if left := a.joins.TokensAt(now); left >= float64(joins) && left < float64(burst)/2 {
-		wait = a.joinShares.TakeN(member, joins, now)
+		wait = a.members.Take(member, allowance.Joins, joins)
 	}
 	if wait > 0 {
 		return wait
@@ -291,19 +300,19 @@ const (
 	MessageOverhead = 128
 )
 
-// PaceBurst returns how many bytes a client may publish at once and per second.
-func (a *Actions) PaceBurst() (burst, perSecond int) {
-	burst = max(a.opts.Limits.QueueBytes, minPace)
-	return burst, queuesPerSecond * burst
+// Pace returns how many bytes a connection may publish.
+func (a *Actions) Pace() limits.Rate {
+	burst := max(a.opts.Limits.QueueBytes, minPace)
+	return limits.Rate{PerSecond: queuesPerSecond * burst, Burst: burst, MaxOverdraft: MaxWait}
 }
 
 // Pause delays a publisher that sends faster than others can read, for up to [MaxWait].
-func (a *Actions) Pause(waitMs int64) {
-	if waitMs <= 0 {
+func (a *Actions) Pause(wait time.Duration) {
+	if wait <= 0 {
 		return
 	}
 	begin := time.Now()
-	sleep.For(a.ctx, min(time.Duration(waitMs)*time.Millisecond, MaxWait))
+	sleep.For(a.ctx, min(time.Duration(limits.Milliseconds(wait))*time.Millisecond, MaxWait)) // the clock is no finer
 	a.metrics.paced.Add(time.Since(begin).Seconds())
 }
 

@@ -17,11 +17,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/test/otlp"
+	"github.com/starling-realtime/starling/internal/otlp"
 )
 
 // A fakeConn records the types of the events that it gets.
@@ -177,7 +177,7 @@ func TestPauseIsLimited(t *testing.T) {
 			-1: 0, 0: 0, 300: 300 * time.Millisecond, 1000: MaxWait, 9000: MaxWait,
 		} {
 			begin := time.Now()
-			f.Pause(waitMs)
+			f.Pause(time.Duration(waitMs)*time.Millisecond - 1)
 			require.Equal(t, want, time.Since(begin))
 		}
 		require.InDelta(t, 2.3, value(t, f.metrics.paced), 1e-9)
@@ -186,8 +186,8 @@ func TestPauseIsLimited(t *testing.T) {
 
 func TestPaceDependsOnTheQueue(t *testing.T) {
 	for queue, want := range map[int]int{0: minPace, minPace: minPace, minPace + 1: minPace + 1} {
-		burst, perSecond := newFixture(t, func(o *Options) { o.Limits.QueueBytes = queue }).PaceBurst()
-		require.Equal(t, []int{want, 10 * want}, []int{burst, perSecond})
+		pace := newFixture(t, func(o *Options) { o.Limits.QueueBytes = queue }).Pace()
+		require.Equal(t, []int{want, 10 * want}, []int{pace.Burst, pace.PerSecond})
 	}
 }
 

@@ -1,13 +1,14 @@
 package actions
 
 import (
-	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/limits"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -16,17 +17,12 @@ const (
 	messageCost, channelCost = 256, 512
 	// scanCost is the cost of looking at a message to count unread ones.
 	scanCost = 16
-	// OrdinaryRead is the cost up to which a read counts only a quarter, because apps open many
-	// channels at once.
-	OrdinaryRead = 32 << 10
 	// largeRequest is the expected cost above which requests read the archive one at a time.
-	largeRequest = 2 * OrdinaryRead
+	largeRequest = 2 * allowance.OrdinaryRead
 	// maxExpected is the highest expected cost, because pages are limited in bytes.
 	maxExpected = 512 << 10
-	// A reader may read ownBurst at once and ownPerSecond on average. Beyond that it is heavy, and
-	// shares heavyPerSecond with the gateway's other heavy readers.
-	ownBurst, ownPerSecond = 1 << 20, 32 << 10
-	heavyPerSecond         = 4 << 20
+	// Readers who have overdrawn [allowance.Reading] are heavy, and share heavyPerSecond.
+	heavyPerSecond = 4 << 20
 	// MaxReadDelay is the longest time that a heavy reader waits for its turn.
 	MaxReadDelay = 5 * time.Second
 	// Refused reads come back about retryEvery apart, but over no more than maxRetrySpread.
@@ -46,31 +42,13 @@ type Budget struct {
 	// admission admits the ordinary ones.
 	admission *admission
 
-	mu      sync.Mutex
-	readers map[string]account
+	mu sync.Mutex
 	// busy has the lines with a read in progress, whose end closes the channel.
 	busy map[line]chan struct{}
-	// sweepAt is the number of readers at which those without debt are forgotten.
-	sweepAt int
 	// next is when the next turn begins.
 	next time.Time
 	// retried is when all refused reads would be done, at one in retryEvery.
 	retried time.Time
-}
-
-type account struct {
-	// paid is when the reader has its full burst again.
-	paid time.Time
-	// last is the cost of its latest read.
-	last int
-}
-
-func (a account) isHeavy(now time.Time) bool {
-	return a.paid.Sub(now) > timeFor(ownBurst, ownPerSecond)
-}
-
-func timeFor(cost, perSecond int) time.Duration {
-	return time.Duration(cost) * time.Second / time.Duration(perSecond)
 }
 
 // Budget returns the gateway's budget for reading stored messages.
@@ -78,31 +56,39 @@ func (a *Actions) Budget() *Budget { return &a.budget }
 
 // IsHeavy reports whether a reader must wait for its turn.
 func (b *Budget) IsHeavy(reader string) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.readers[reader].isHeavy(time.Now())
+	isHeavy, _ := b.actions.members.Reader(reader)
+	return isHeavy
 }
 
 // reserve returns how long a reader must wait for its turn. ok is false if that is beyond patience.
 func (b *Budget) reserve(reader string, patience time.Duration) (wait time.Duration, ok bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	now, account := time.Now(), b.readers[reader]
-	if !account.isHeavy(now) {
+	isHeavy, last := b.actions.members.Reader(reader)
+	if !isHeavy {
 		return 0, true
 	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	now := time.Now()
 	if wait = max(0, b.next.Sub(now)); wait > patience {
 		return 0, false
 	}
-	b.next = now.Add(wait + timeFor(account.last, heavyPerSecond))
+	b.next = now.Add(wait + limits.Rate{PerSecond: heavyPerSecond}.TimeFor(last))
 	return wait, true
+}
+
+// isOutOfTurns reports whether a reader would get no turn within [MaxReadDelay].
+func (b *Budget) isOutOfTurns(reader string) bool {
+	b.mu.Lock()
+	wait := time.Until(b.next)
+	b.mu.Unlock()
+	return wait > MaxReadDelay && b.IsHeavy(reader)
 }
 
 // Refuse returns the error for a heavy reader's request that cannot wait for its turn.
 func (b *Budget) Refuse() *protocol.Error {
 	b.actions.opts.OnLimit("storedReads")
 	return protocol.Errorf(protocol.CodeRateLimited, "too many stored messages were requested: try again later").
-		WithRetryAfter(jitter(time.Second))
+		WithRetryAfter(jitter(time.Second)).Because(protocol.ReasonReading, protocol.ScopeRequest)
 }
 
 // Postpone adds a random time to the retry delay of a read that is unavailable. The more reads were
@@ -126,24 +112,9 @@ func (b *Budget) Postpone(err *protocol.Error) *protocol.Error {
 
 // Spend records the cost of a read.
 func (b *Budget) Spend(reader string, cost int) {
-	if cost == 0 {
-		return
+	if cost > 0 {
+		b.actions.members.ChargeRead(reader, cost)
 	}
-	own := cost
-	if cost <= OrdinaryRead {
-		own /= 4
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	now := time.Now()
-	if len(b.readers) >= b.sweepAt {
-		maps.DeleteFunc(b.readers, func(_ string, a account) bool { return a.paid.Before(now) })
-		b.sweepAt = 2*len(b.readers) + 1
-	}
-	// The limit lets a heavy reader become an ordinary one soon after it stops.
-	debt := max(0, b.readers[reader].paid.Sub(now)) + timeFor(own, ownPerSecond)
-	debt = min(debt, timeFor(ownBurst, ownPerSecond)+2*MaxReadDelay)
-	b.readers[reader] = account{paid: now.Add(debt), last: cost}
 }
 
 // CostOfLimit returns the expected cost of reading a number of messages. It stands in for the real
@@ -161,9 +132,16 @@ func CostOfMessages(list []*hub.Event) (cost int) {
 	return cost
 }
 
-// CostOfPage also counts the related events, and those that were only counted.
+// CostOfPage also counts quoted messages, related events, and those that were only counted.
 func CostOfPage(p *protocol.Page) int {
 	cost := CostOfMessages(p.Messages)
+	for _, q := range p.Quoted {
+		if q.Original != nil {
+			cost += CostOfMessages([]*hub.Event{q.Original})
+		} else if !q.IsZero() {
+			cost += messageCost
+		}
+	}
 	for _, r := range p.Related {
 		cost += CostOfMessages(r.Events)
 		for _, n := range r.Counts {

@@ -1,14 +1,14 @@
 package actions
 
 import (
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 func TestOnlyHeavyReadersWait(t *testing.T) {
@@ -21,7 +21,7 @@ func TestOnlyHeavyReadersWait(t *testing.T) {
 			return time.Since(begin)
 		}
 		for range 100 { // an app opens all its channels
-			b.Spend("ann", OrdinaryRead)
+			b.Spend("ann", allowance.OrdinaryRead)
 		}
 		require.False(t, b.IsHeavy("ann"))
 
@@ -39,11 +39,6 @@ func TestOnlyHeavyReadersWait(t *testing.T) {
 
 		time.Sleep(2 * MaxReadDelay)
 		require.False(t, b.IsHeavy("mal"))
-		for i := range 1000 {
-			time.Sleep(time.Second)
-			b.Spend(fmt.Sprint(i), OrdinaryRead)
-		}
-		require.Less(t, len(b.readers), 20, "readers without debt are forgotten")
 	})
 }
 

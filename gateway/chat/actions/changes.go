@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/limits"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -193,11 +194,11 @@ func (a *Actions) EraseRest(ctx context.Context, request history.Erasure) (delet
 // paceErasure limits all erasures together to one send queue a second, in channels with members.
 func (a *Actions) paceErasure(channel string, bytes int) {
 	if a.opts.Hub.MemberCount(channel) > 0 {
-		queue, _ := a.PaceBurst()
+		queue := a.Pace().Burst
 		a.erasing.Lock()
-		waitMs := a.erased.Pour(a.opts.Clock(), bytes, queue/4, queue)
+		wait := a.erased.Charge(a.now(), bytes, limits.Rate{PerSecond: queue, Burst: queue / 4, MaxOverdraft: MaxWait})
 		a.erasing.Unlock()
-		a.Pause(waitMs)
+		a.Pause(wait)
 	}
 	a.AwaitRoom()
 }

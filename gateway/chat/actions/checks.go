@@ -12,9 +12,9 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 )
 
@@ -85,7 +85,7 @@ func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 	case protocol.Typing:
 		return c.mustRecheck(auth.Typing, r.Channel)
 	case protocol.Publish:
-		return backend.Covers(checks.Message, r.Channel) || c.mustRecheck(auth.Publish, r.Channel)
+		return r.Age > 0 || backend.Covers(checks.Message, r.Channel) || c.mustRecheck(auth.Publish, r.Channel)
 	case protocol.Update:
 		return backend.Covers(checks.Data, r.Channel) || c.mustRecheck(auth.Presence, r.Channel)
 	case protocol.Join:
@@ -143,7 +143,7 @@ func (c *Client) noteTimeout(channel string, hasFailed bool, begin int64) {
 
 func (f failure) refusal() *protocol.Error {
 	return protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later").
-		WithRetryAfter(f.retryAfterMs)
+		WithRetryAfter(f.retryAfterMs).Because(protocol.ReasonCheck, protocol.ScopeChannel)
 }
 
 // failureIn returns the latest failure in a channel. It may be over, or zero.
@@ -280,7 +280,7 @@ func (c *Client) allowJoins(joins []Join) *protocol.Error {
 // between [Client.AdmitMessage] and [Client.Publish]. A retry of a published key is not checked.
 func (c *Client) CheckPublish(m *Message) *protocol.Error {
 	a, member := c.actions, c.memberIn(m.Channel)
-	if !a.opts.Checks.Covers(checks.Message, m.Channel) {
+	if m.repeats != "" || !a.opts.Checks.Covers(checks.Message, m.Channel) {
 		return nil
 	}
 	if m.repeats = a.opts.Keys.First(member, m.Channel, m.Scope.Key); m.repeats != "" {

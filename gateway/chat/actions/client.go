@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -66,6 +65,9 @@ func (c *Client) denied(channel string, isForMembers bool) *protocol.Error {
 	if role := c.RoleIn(channel); isForMembers && role != "" {
 		return protocol.Errorf(protocol.CodeForbidden,
 			"permission denied in channel %q: no rule allows it for the role %q", channel, role)
+	}
+	if err := c.may.CheckColons(channel); err != nil {
+		return protocol.Errorf(protocol.CodeForbidden, "permission denied in channel %q: %v", channel, err)
 	}
 	if isForMembers {
 		return protocol.Errorf(protocol.CodeForbidden,
@@ -133,6 +135,11 @@ func (c *Client) admitJoin(j Join) *protocol.Error {
 	if err := c.limitChannels(j.Channel); err != nil { // other joins may have finished during a check
 		return err
 	}
+	if j.Presence == hub.PresenceFull {
+		if err := c.actions.limitReceiving(c.member); err != nil {
+			return err
+		}
+	}
 	return c.limitEntries(j)
 }
 
@@ -151,7 +158,7 @@ func (c *Client) limitEntries(j Join) *protocol.Error {
 	if wait := a.entries.Take([2]string{member, j.Channel}, time.Now()); wait > 0 {
 		return a.rateLimited("rateLimits.perConnection.joinsPerSecond", "this member enters the channel", jitter(wait))
 	}
-	return nil
+	return a.chargeCopies(member, j.Channel, len(j.Data))
 }
 
 func (c *Client) enter(j Join, conn hub.Conn) (hub.JoinResult, *protocol.Error) {
@@ -298,10 +305,13 @@ func (c *Client) admit(action auth.Action, channel string, bytes int) *protocol.
 	}
 	// Without this limit, a burst would fill the send queues of the channel's other clients, which
 	// would then be disconnected as too slow.
-	burst, perSecond := c.actions.PaceBurst()
-	c.actions.Pause(c.bytes.Pour(c.actions.opts.Clock(), bytes+MessageOverhead, burst, perSecond))
+	a := c.actions
+	a.Pause(c.bytes.Charge(a.now(), bytes+MessageOverhead, a.Pace()))
+	if err := a.chargeCopies(c.memberIn(channel), channel, bytes); err != nil {
+		return err
+	}
 	if action == auth.Publish {
-		c.actions.AwaitRoom()
+		a.AwaitRoom()
 	}
 	return nil
 }
@@ -392,97 +402,4 @@ func (c *Client) enforce(channel string, had auth.Action) *protocol.Error {
 
 func notJoined(channel string) *protocol.Error {
 	return protocol.Errorf(protocol.CodeNotJoined, "this connection is not in channel %q: join it first", channel)
-}
-
-// limitJoins checks the limits that the hub does not enforce.
-func (c *Client) limitJoins(channel string) *protocol.Error {
-	if err := c.limitChannels(channel); err != nil {
-		return err
-	}
-	return c.limitReads(1)
-}
-
-func (c *Client) limitChannels(channel string) *protocol.Error {
-	a, l := c.actions, &c.actions.opts.Limits
-	if !c.channels.has(channel) && c.channels.len() >= l.ChannelsPerConnection {
-		a.opts.OnLimit("capacity.channelsPerConnection")
-		return protocol.Errorf(protocol.CodeTooManyChannels,
-			"this connection has reached spec.capacity.channelsPerConnection (%d): leave a channel first",
-			l.ChannelsPerConnection)
-	}
-	return nil
-}
-
-// limitReads checks the rates of joins. Other requests that may read many messages count as one or
-// more joins, but never as more than may come at once.
-func (c *Client) limitReads(joins int) *protocol.Error {
-	a, l := c.actions, &c.actions.opts.Limits
-	if waitMs := c.joins.TakeN(a.opts.Clock(), joins, l.joinBurst(), l.JoinsPerConnection); waitMs > 0 {
-		return c.tooOften("rateLimits.perConnection.joinsPerSecond", "this connection joins", waitMs)
-	}
-	if wait := a.TakeJoins(c.member, joins); wait > 0 {
-		return a.rateLimited("capacity.joinsPerSecond", "the clients of this gateway join", jitter(wait))
-	}
-	return nil
-}
-
-// limitMessages checks the rates of the connection, its member and the channel. Requests refused by
-// a later check still count for the earlier ones, so hammering a busy channel uses up the client's
-// own rate.
-func (c *Client) limitMessages(channel string) *protocol.Error {
-	a := c.actions
-	if err := c.limitRequests(); err != nil {
-		return err
-	}
-	if a.opts.Members == nil && a.opts.Channels == nil {
-		return nil
-	}
-	now := time.Now()
-	if wait := a.opts.Members.Take(c.memberIn(channel), now); wait > 0 {
-		return c.tooOften("rateLimits.perMember.messagesPerSecond", "this member sends", jitter(wait))
-	}
-	if wait := a.opts.Channels.Take(channel, now); wait > 0 {
-		return c.tooOften("rateLimits.perChannel.messagesPerSecond", "the members of this channel send", jitter(wait))
-	}
-	return nil
-}
-
-// limitRequests checks the rate of the connection.
-func (c *Client) limitRequests() *protocol.Error {
-	if l := c.actions.opts.Limits.MessagesPerConnection; l.PerSecond > 0 {
-		if waitMs := c.messages.Take(c.actions.opts.Clock(), l.Burst, l.PerSecond); waitMs > 0 {
-			return c.tooOften("rateLimits.perConnection.messagesPerSecond", "this connection sends", waitMs)
-		}
-	}
-	return nil
-}
-
-// tooOften refuses a request that exceeds a rate limit, and records whether it was an early retry.
-func (c *Client) tooOften(limit, who string, waitMs int64) *protocol.Error {
-	now := c.actions.opts.Clock()
-	c.early = now < c.retryAt
-	c.retryAt = now + waitMs
-	return c.actions.rateLimited(limit, who, waitMs)
-}
-
-// EarlyRetry reports whether the last request ignored retryAfterMs. It resets the flag.
-func (c *Client) EarlyRetry() bool {
-	early := c.early
-	c.early = false
-	return early
-}
-
-func (a *Actions) rateLimited(limit, who string, waitMs int64) *protocol.Error {
-	a.opts.OnLimit(limit)
-	return protocol.Errorf(protocol.CodeRateLimited, "%s more often than spec.%s allows: try again later", who, limit).
-		WithRetryAfter(waitMs)
-}
-
-// minJitter is the shortest period over which the retries of clients that share a limit are spread.
-const minJitter = 100 * time.Millisecond
-
-// jitter returns the retry delay in milliseconds, with a random part. If clients that share a limit
-// retried in step, only one of them would succeed each time.
-func jitter(wait time.Duration) int64 {
-	return (wait + rand.N(max(wait, minJitter))).Milliseconds() + 1
 }

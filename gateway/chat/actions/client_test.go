@@ -14,7 +14,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -157,7 +157,7 @@ func admit(c *Client) *protocol.Error { return c.AdmitMessage(auth.Publish, "r",
 func TestMessagesPerSignedMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, func(o *Options) {
-			o.Members = limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
+			o.Limits.MessagesPerMember = limits.Rate{PerSecond: 1, Burst: 1}
 		})
 		for i, member := range []string{"ann", "ann", "bob"} {
 			c := f.client(strconv.Itoa(i))
@@ -172,7 +172,7 @@ func TestMessagesPerSignedMember(t *testing.T) {
 func TestEarlyRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, func(o *Options) {
-			o.Members = limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
+			o.Limits.MessagesPerMember = limits.Rate{PerSecond: 1, Burst: 1}
 		})
 		time.Sleep(time.Hour)
 		c, other := f.client("ann"), f.client("ann")
@@ -199,7 +199,9 @@ func TestEarlyRetries(t *testing.T) {
 
 func TestMessagesPerConnectionAndChannel(t *testing.T) {
 	for limit, change := range map[string]func(*Options){
-		"rateLimits.perConnection.messagesPerSecond": func(o *Options) { o.Limits.MessagesPerConnection = Rate{1, 3} },
+		"rateLimits.perConnection.messagesPerSecond": func(o *Options) {
+			o.Limits.MessagesPerConnection = limits.Rate{PerSecond: 1, Burst: 3}
+		},
 		"rateLimits.perChannel.messagesPerSecond": func(o *Options) {
 			o.Channels = limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 1, Burst: 3, MaxKeys: 100})
 		},

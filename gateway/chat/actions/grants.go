@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A Source gives grants: it says what members may do in channels, within the limits of its rules.
@@ -164,16 +164,12 @@ func (c *Client) mustAskSource(source auth.Source, actions auth.Action, channel 
 	}
 }
 
-// AdmitQuery checks the permission and the rates for a request that counts as a join. In a channel
-// that the client has not joined, it may wait for a grant.
-func (c *Client) AdmitQuery(action auth.Action, channel string) *protocol.Error {
-	if c.mustAsk(action, channel) {
-		return c.Require(action, channel)
-	}
-	if err := c.Allow(action, channel); err != nil {
+// AllowQuery is like [Client.Require] for an [allowance.Query], which already counts as a join.
+func (c *Client) AllowQuery(action auth.Action, channel string) *protocol.Error {
+	if err := c.borrow(action, channel); err != nil {
 		return err
 	}
-	return c.limitReads(1)
+	return c.Allow(action, channel)
 }
 
 // Require is like [Client.Allow], but may wait for a grant in a channel that the client has not

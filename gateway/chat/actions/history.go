@@ -9,8 +9,10 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -63,6 +65,7 @@ func (c *Client) JoinAndResume(j Join, r Resume) (hub.JoinResult, *protocol.Erro
 	if err != nil {
 		return hub.JoinResult{}, err
 	}
+	defer joining.End()
 	joining.AwaitTurn()
 	joining.Load()
 	joining.Finish()
@@ -80,6 +83,11 @@ type Joining struct {
 	result   hub.JoinResult
 
 	replay *history.Replay
+	// isDenied is set if the client gets no earlier messages, because its member has had too many.
+	isDenied bool
+	// announced is what it has added to [allowance.Joining].
+	announced  int
+	isFinished bool
 }
 
 // BeginJoin enters a channel with history. The client can publish there, but gets stored messages
@@ -92,6 +100,11 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 	p.wanted = history.Resumption{Channel: j.Channel, Member: cmp.Or(j.Signed, c.memberIn(j.Channel)), Session: c.session}
 	if j.Signed != "" || c.has(auth.History, j.Channel) {
 		p.wanted.After, p.wanted.Limit = r.After, r.Limit
+	}
+	if !j.Checked && (p.wanted.After != "" || p.wanted.Limit > 0) {
+		if err := c.AdmitReplay(p.wanted.Limit); err != nil {
+			return nil, err
+		}
 	}
 	isFirst := p.held == nil
 	if isFirst {
@@ -123,11 +136,28 @@ func (p *Joining) open() {
 }
 
 // AwaitTurn waits for the [Budget] if the client wants the latest messages. A join that has begun
-// cannot be refused. It may run while the client is in use.
+// cannot be refused, so if its member has used far too much since, it gets no earlier messages, and
+// the reply says so. It may run while the client is in use. The caller must call [Joining.End].
 func (p *Joining) AwaitTurn() {
-	if a := p.client.actions; p.wanted.Limit > 0 {
-		a.budget.delay(a.ctx, p.wanted.Member)
+	c, a := p.client, p.client.actions
+	if p.wanted.After == "" && p.wanted.Limit == 0 {
+		return
 	}
+	if expected := CostOfLimit(p.wanted.Limit); expected > largeRequest {
+		p.announced = expected
+		a.budget.announce(a.ctx, c.member, expected)
+	}
+	if wait := a.members.Overdraft(c.member, allowance.Receiving); wait <= MaxReadDelay {
+		sleep.For(a.ctx, wait)
+	}
+	switch {
+	case a.members.Overdraft(c.member, allowance.Receiving) > MaxReadDelay: // others may have waited, too
+		a.opts.OnLimit("bytesPerMember")
+	case p.wanted.Limit == 0 || a.budget.delay(a.ctx, c.member):
+		return
+	}
+	p.isDenied = p.wanted.Limit > 0
+	p.wanted.After, p.wanted.Limit, p.replay = "", 0, nil
 }
 
 // Load waits for the archive and for other gateways. It may run while the client is in use.
@@ -144,18 +174,19 @@ func (p *Joining) Load() {
 // the client, it must not run concurrently with them.
 func (p *Joining) Finish() {
 	c, a, channel := p.client, p.client.actions, p.wanted.Channel
+	p.isFinished = true
 	p.held.live.Store(false) // an earlier join may have set it
 	p.resume.Reply(protocol.JoinReply{
-		Channel: channel, NewlyPresent: p.result.NewlyPresent, Partial: p.replay.Partial,
+		Channel: channel, NewlyPresent: p.result.NewlyPresent, Partial: p.replay.Partial || p.isDenied,
 		Resumes: p.resume.After != "", Recovered: p.replay.Recovered, Offset: p.replay.Offset,
-		Allow: c.AllowedAtJoin(channel), Features: a.opts.History.Hints(channel).Features(),
+		Allow: c.AllowedAtJoin(channel), Features: a.opts.History.Hints(channel).Features(), IsKept: a.IsKept(channel),
 	})
 	if c.held[channel] != p.held {
-		a.budget.Spend(p.wanted.Member, CostOfLimit(p.wanted.Limit))
+		a.budget.Spend(c.member, CostOfLimit(p.wanted.Limit))
 		return
 	}
 	if cost := c.replay(channel, p.held, p.replay, p.resume); !p.replay.Recovered && p.wanted.Limit > 0 {
-		a.budget.Spend(p.wanted.Member, cost) // recovery is free: after an outage, all clients need it
+		a.budget.Spend(c.member, cost) // recovery is no reading: after an outage, all clients need it
 	}
 	p.held.excepted = nil
 	p.held.publishes.Store(0)
@@ -163,6 +194,17 @@ func (p *Joining) Finish() {
 		c.release(channel)
 		_, _ = a.opts.Hub.Join(channel, c.memberIn(channel), c.conn,
 			hub.JoinOptions{Presence: p.held.presence, Session: c.session})
+	}
+}
+
+// End settles the member's allowance after [Joining.Finish], or in its place if the client is gone.
+func (p *Joining) End() {
+	c, a := p.client, p.client.actions
+	if !p.isFinished && p.replay != nil && !p.replay.Recovered {
+		a.budget.Spend(c.member, CostOfLimit(p.wanted.Limit))
+	}
+	if p.announced > 0 {
+		a.members.Add(c.member, allowance.Joining, -p.announced)
 	}
 }
 
@@ -215,7 +257,9 @@ func (c *Client) replay(channel string, held *heldConn, replay *history.Replay, 
 // more.
 func (c *Client) sendNext(channel string, replay *history.Replay, sent *int) (more bool) {
 	list, more, cut := replay.Next(replayBytes)
-	*sent += CostOfMessages(list)
+	cost := CostOfMessages(list)
+	*sent += cost
+	c.actions.members.Charge(c.member, allowance.Receiving, cost)
 	if cut { // usually, the client reads so slowly that messages were removed in the meantime
 		return c.conn.Deliver(hub.NewGap(channel, hub.AllGateways, replay.Offset)) == nil
 	}

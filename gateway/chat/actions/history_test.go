@@ -15,9 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -247,12 +249,12 @@ func TestHistoryNeedsPermission(t *testing.T) {
 	_, refused := r.client.JoinAndResume(Join{Channel: "r"}, Resume{})
 	require.Equal(t, protocol.CodeForbidden, refused.Code)
 	r = f.reader(rules(t, map[string]string{"r": "join"}))
-	require.Equal(t, protocol.CodeForbidden, r.client.AdmitQuery(auth.History, "r").Code)
+	require.Equal(t, protocol.CodeForbidden, r.client.AllowQuery(auth.History, "r").Code)
 	reply := r.resume(t, offset, 5)
 	require.Equal(t, []bool{true, false}, []bool{reply.Resumes, reply.Recovered}, "it is told that it has not recovered")
 	require.Empty(t, r.got())
 	r = f.reader(rules(t, map[string]string{"r": "join history"}))
-	require.Nil(t, r.client.AdmitQuery(auth.History, "r"))
+	require.Nil(t, r.client.AllowQuery(auth.History, "r"))
 	require.True(t, r.resume(t, offset, 5).Recovered)
 	require.Equal(t, []string{"1"}, r.got())
 }
@@ -445,19 +447,19 @@ func TestRetriesAreConfirmed(t *testing.T) {
 func TestReadPositions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := withHistory(t, 10)
-		f.opts.Limits.MessagesPerConnection = Rate{1, 3}
+		f.opts.Limits.MessagesPerConnection = limits.Rate{PerSecond: 1, Burst: 3}
 		first := f.send(t, 1, hub.PublishOptions{From: "ann"})
 		f.send(t, 2, hub.PublishOptions{From: "ann"})
 		f.send(t, 3, hub.PublishOptions{From: "bob"})
 		c := f.Client(&fakeConn{id: "c1"}, "bob", "s1", rules(t, map[string]string{"r": "join history", "secret": "join"}), "")
-		allowed, err := c.AdmitUnread([]string{"r", "secret", "r"})
+		allowed, err := c.Readable([]string{"r", "secret", "r"})
 		require.Nil(t, err)
 		reply, cost, err := f.Unread(t.Context(), "bob", allowed)
 		require.Equal(t, CostOfUnread(1, 3), cost, "the member's own message has a cost too")
 		require.Nil(t, err)
 		require.Equal(t, map[string]int{"r": 2}, reply.Unread)
 		require.Empty(t, reply.Read)
-		require.Nil(t, c.AdmitRead("r"))
+		require.Nil(t, ask(&c, protocol.Request{Type: protocol.Read}))
 		read, _, err := f.MarkRead(t.Context(), "bob", "r", first)
 		require.Nil(t, err)
 		require.Equal(t, first, read)
@@ -466,7 +468,10 @@ func TestReadPositions(t *testing.T) {
 		require.Equal(t, protocol.UnreadReply{Unread: map[string]int{"r": 1}, Read: map[string]string{"r": first}}, reply)
 
 		codeOf := func(channel, mid string) protocol.ErrorCode {
-			err := c.AdmitRead(channel)
+			err := c.Require(auth.History, channel)
+			if err == nil {
+				err = ask(&c, protocol.Request{Type: protocol.Read})
+			}
 			if err == nil {
 				_, _, err = f.MarkRead(t.Context(), "bob", channel, mid)
 			}
@@ -510,15 +515,39 @@ func TestJoinsShareTheirWait(t *testing.T) {
 	})
 }
 
+func TestRecoveriesCountForTheirMember(t *testing.T) {
+	f := withHistory(t, 10)
+	may := rules(t, map[string]string{"r": "join history"})
+	first := f.reader(may)
+	offset := first.resume(t, "", 0).Offset
+	_, _, err := f.Publish(Message{Channel: "r", Type: "m", Payload: fmt.Appendf(nil, `"%0500000d"`, 0)})
+	require.NoError(t, err)
+	joining, refused := first.client.BeginJoin(Join{Channel: "r", Presence: hub.PresenceNone}, Resume{
+		After: offset, AwaitRoom: func() {}, Reply: func(j protocol.JoinReply) { require.True(t, j.Recovered) },
+	})
+	require.Nil(t, refused)
+	f.members.Charge("bob", allowance.Receiving, 1<<30)
+	begin := time.Now()
+	before := f.members.Overdraft("bob", allowance.Receiving)
+	joining.Load()
+	joining.Finish()
+	charged := f.members.Overdraft("bob", allowance.Receiving) + time.Since(begin) - before
+	require.Greater(t, charged, 50*time.Millisecond, "half a megabyte takes a tenth of a second")
+	_, refused = f.reader(may).client.BeginJoin(Join{Channel: "r", Presence: hub.PresenceNone}, Resume{After: offset})
+	require.Equal(t, protocol.ReasonReceiving, refused.Reason)
+}
+
+func ask(c *Client, r protocol.Request) *protocol.Error { return c.Admit(&r, allowance.CostOf(r.Type)) }
+
 // A flood of history requests would keep a gateway busy.
 func TestHistoryRequestsCountAsJoins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, func(o *Options) { o.Limits.ChannelsPerConnection, o.Limits.JoinsPerConnection = 3, 2 })
 		c := f.client("ann")
 		require.Nil(t, join(c, "a"))
-		require.Nil(t, c.AdmitQuery(auth.History, "a"))
-		require.Nil(t, c.AdmitQuery(auth.History, "b"))
-		err := c.AdmitQuery(auth.History, "a")
+		require.Nil(t, ask(c, protocol.Request{Type: protocol.History}))
+		require.Nil(t, ask(c, protocol.Request{Type: protocol.History}))
+		err := ask(c, protocol.Request{Type: protocol.History})
 		require.NotNil(t, err)
 		require.Equal(t, protocol.CodeRateLimited, err.Code)
 	})
@@ -537,25 +566,25 @@ func TestUnreadRequestsCountAsJoins(t *testing.T) {
 			return channels
 		}
 		for _, channels := range []int{protocol.UnreadPerRequest, protocol.UnreadPerRequest + 1} {
-			_, err := c.AdmitUnread(list(channels))
+			err := ask(c, protocol.Request{Type: protocol.Unread, Channels: list(channels)})
 			require.Nil(t, err)
 		}
-		_, err := c.AdmitUnread(list(1))
+		err := ask(c, protocol.Request{Type: protocol.Unread, Channels: list(1)})
 		require.Equal(t, protocol.CodeRateLimited, err.Code, "it was like three joins")
 		time.Sleep(time.Minute)
-		_, err = c.AdmitUnread(list(protocol.MaxUnreadChannels))
+		err = ask(c, protocol.Request{Type: protocol.Unread, Channels: list(protocol.MaxUnreadChannels)})
 		require.Nil(t, err)
-		_, err = c.AdmitUnread(list(protocol.MaxUnreadChannels))
+		err = ask(c, protocol.Request{Type: protocol.Unread, Channels: list(protocol.MaxUnreadChannels)})
 		require.Equal(t, protocol.CodeRateLimited, err.Code)
 		wait(err)
-		_, err = c.AdmitUnread(list(protocol.MaxUnreadChannels))
+		err = ask(c, protocol.Request{Type: protocol.Unread, Channels: list(protocol.MaxUnreadChannels)})
 		require.Nil(t, err)
 
 		f.joins.SetBurst(3)
 		f.joins.SetLimit(1)
-		_, err = f.client("bob").AdmitUnread(list(protocol.MaxUnreadChannels))
+		err = ask(f.client("bob"), protocol.Request{Type: protocol.Unread, Channels: list(protocol.MaxUnreadChannels)})
 		require.Nil(t, err)
-		_, err = f.client("cem").AdmitUnread(list(1))
+		err = ask(f.client("cem"), protocol.Request{Type: protocol.Unread, Channels: list(1)})
 		require.Equal(t, protocol.CodeRateLimited, err.Code, "the gateway's limit counts them, too")
 	})
 }

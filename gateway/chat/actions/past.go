@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -41,8 +41,8 @@ func (c *Client) Hides(e *hub.Event) bool {
 	return at <= c.HiddenUntil(e.Channel)
 }
 
-// PageAfter is [Actions.Page] without the messages up to a time in Unix milliseconds. Members share
-// the read, whatever their time is.
+// PageAfter is [Actions.Page] without the messages up to a time in Unix milliseconds, also as the
+// originals of quotes. Members share the read, whatever their time is.
 func (a *Actions) PageAfter(ctx context.Context, q history.Query, hiddenUntil int64) (history.Page, *protocol.Error) {
 	if anchor := q.AfterMID + q.Around; hiddenUntil > 0 && anchor != "" {
 		target, err := a.opts.History.FindTarget(ctx, q.Channel, anchor)
@@ -54,8 +54,17 @@ func (a *Actions) PageAfter(ctx context.Context, q history.Query, hiddenUntil in
 		}
 	}
 	page, err := a.Page(ctx, q)
-	if err != nil || len(page.Messages) == 0 || page.Messages[0].UnixMilli > hiddenUntil {
+	if err != nil || hiddenUntil == 0 || len(page.Messages) == 0 {
 		return page, err
+	}
+	page.Quoted = slices.Clone(page.Quoted)
+	for i, q := range page.Quoted {
+		if q.Original != nil && q.Original.UnixMilli <= hiddenUntil {
+			page.Quoted[i].Original = nil
+		}
+	}
+	if page.Messages[0].UnixMilli > hiddenUntil {
+		return page, nil
 	}
 	first := slices.IndexFunc(page.Messages, func(e *hub.Event) bool { return e.UnixMilli > hiddenUntil })
 	if first < 0 {
@@ -64,6 +73,9 @@ func (a *Actions) PageAfter(ctx context.Context, q history.Query, hiddenUntil in
 	page.Messages, page.More = page.Messages[first:], false
 	if page.Related != nil {
 		page.Related = page.Related[first:]
+	}
+	if page.Quoted != nil {
+		page.Quoted = page.Quoted[first:]
 	}
 	return page, nil
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A Question asks one source about some channels of a client. Call Ask, Store and Enforce, in this

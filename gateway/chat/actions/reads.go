@@ -6,17 +6,9 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 )
-
-// AdmitRead checks permissions and rates for [Actions.MarkRead].
-func (c *Client) AdmitRead(channel string) *protocol.Error {
-	if err := c.Require(auth.History, channel); err != nil {
-		return err
-	}
-	return c.limitRequests()
-}
 
 // MarkRead records that a member has read a channel up to a message. It returns the message up to
 // which the member has read, which can be a later one. partial is set if the archive lacks it.
@@ -48,12 +40,9 @@ func (a *Actions) MarkJustRead(member, channel, mid string) history.Saving {
 	return a.opts.History.MarkJustRead(member, channel, mid)
 }
 
-// AdmitUnread checks rates for [Actions.Unread]. It leaves out the channels whose history the
-// member may not read: a list of channels must not fail because the member was removed from one.
-func (c *Client) AdmitUnread(channels []string) (allowed []string, _ *protocol.Error) {
-	if err := c.limitReads(1 + (len(channels)-1)/protocol.UnreadPerRequest); err != nil {
-		return nil, err
-	}
+// Readable returns the channels whose history the member may read, for [Actions.Unread]: a list of
+// channels must not fail because the member was removed from one.
+func (c *Client) Readable(channels []string) (allowed []string, _ *protocol.Error) {
 	if err := c.borrow(auth.History, channels...); err != nil {
 		return nil, err
 	}
@@ -84,6 +73,20 @@ func (a *Actions) Unread(
 		return protocol.UnreadReply{}, 0, unavailable("older messages cannot be counted now: try again later")
 	}
 	return protocol.UnreadReply{Unread: unread, Read: read}, CostOfUnread(len(unread), scanned), nil
+}
+
+// FirstUnread returns the oldest message that a member has not read, or "". It leaves out those up
+// to a time in Unix milliseconds, and those of other types, if any are given.
+func (a *Actions) FirstUnread(
+	ctx context.Context, member, channel string, types []string, hiddenUntil int64,
+) (string, *protocol.Error) {
+	ctx, cancel := context.WithTimeout(ctx, MaxWait)
+	defer cancel()
+	mid, err := a.opts.History.FirstUnread(ctx, member, channel, types, hiddenUntil)
+	if err != nil {
+		return "", unavailable("older messages cannot be read now: try again later")
+	}
+	return mid, nil
 }
 
 func (a *Actions) checkHistory(channel string) *protocol.Error {

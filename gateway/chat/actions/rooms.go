@@ -2,11 +2,7 @@ package actions
 
 import (
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 )
-
-// AdmitInbox checks the rates for a request that reads or changes the inbox. It counts as a join.
-func (c *Client) AdmitInbox() *protocol.Error { return c.limitReads(1) }
 
 // AnyRole asks an inbox's filter whether a channel can be read with some role.
 const AnyRole = ""

@@ -4,35 +4,25 @@ import (
 	"context"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
-// The archive stores the messages of all members in order, so one member's backlog delays
-// everybody. Each member may add storedBurst rows, in the unit of [message.Hints.Rows]. That
-// allowance is renewed at once if at most smallBacklog rows of this gateway wait, and otherwise
-// slowly.
-const storedBurst, storedPerSecond, smallBacklog = 500, 100, 250
-
-// During an outage, pausing a member does not help the others, and a bot that serves many rooms
-// would fall behind in all of them. So each member first uses a reserve of up to about 10 MB.
-const reserveRows, reservePerSecond = 10_000, 10
+// smallBacklog is how many of this gateway's rows may wait for the archive without delaying others.
+// Up to that, [allowance.Storing] is refilled at once. Rows are those of [message.Hints.Rows].
+const smallBacklog = 250
 
 // maxChangeDelay is how long after its arrival a change may still wait for that allowance. The
 // connection's later joins and queries wait with it.
 const maxChangeDelay = 5 * time.Second
-
-func newAllowance(burst, perSecond int) *limits.Keyed[string] {
-	return limits.NewKeyed[string](limits.KeyedOptions{PerSecond: perSecond, Burst: burst, MaxKeys: limits.ManyKeys})
-}
 
 // PacePublish pauses a member who publishes faster than the archive stores, and refuses the message
 // if [MaxWait] is not enough. Call it right before [Client.Publish], so that the backlog includes
 // all earlier messages.
 func (c *Client) PacePublish(m *Message) *protocol.Error {
 	a := c.actions
-	if m.Scope.Signal != nil || !a.IsKept(m.Channel) {
+	if m.Scope.Signal != nil || m.repeats != "" || !a.IsKept(m.Channel) {
 		return nil
 	}
 	wait := a.awaitStoring(a.ctx, c.memberIn(m.Channel), a.Hints(m.Channel).Rows(m.Payload, false))
@@ -60,15 +50,15 @@ func (a *Actions) paceChange(ctx context.Context, change ChangeRequest, mayBlock
 
 // takeRows uses some of a member's allowance, or returns how long to wait instead.
 func (a *Actions) takeRows(member string, rows int) (wait time.Duration) {
-	if a.opts.History.IsArchiveDown() && a.reserves.TakeN(member, rows, time.Now()) == 0 {
+	if a.opts.History.IsArchiveDown() && a.members.Take(member, allowance.Reserve, rows) == 0 {
 		return 0
 	}
-	wait = a.writers.TakeN(member, rows, time.Now())
+	wait = a.members.Take(member, allowance.Storing, rows)
 	if wait == 0 || a.opts.History.HasBacklog(smallBacklog) {
 		return wait
 	}
-	a.writers.Forget(member)
-	return a.writers.TakeN(member, rows, time.Now())
+	a.members.Refill(member, allowance.Storing)
+	return a.members.Take(member, allowance.Storing, rows)
 }
 
 // awaitStoring repeats [Actions.takeRows] for up to [MaxWait], or until ctx is done.
@@ -93,6 +83,10 @@ func (a *Actions) tooFarAhead(code protocol.ErrorCode, wait time.Duration) *prot
 		return nil
 	}
 	a.opts.OnLimit("storedWrites")
+	scope := protocol.ScopeConnection
+	if code == protocol.CodeUnavailable {
+		scope = protocol.ScopeRequest
+	}
 	return protocol.Errorf(code, "this member sends faster than the database stores: try again later").
-		WithRetryAfter(jitter(wait))
+		WithRetryAfter(jitter(wait)).Because(protocol.ReasonStoring, scope)
 }

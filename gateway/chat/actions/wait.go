@@ -4,8 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A Read is a request for stored messages. With only a reader, it waits if that reader is heavy.
@@ -23,18 +24,16 @@ type Read struct {
 
 // ArchiveRead returns the read for a member's request that may use the archive.
 func ArchiveRead(member string, r *protocol.Request, shared any) Read {
-	read := Read{Reader: member, Shared: shared}
+	cost, expected := allowance.CostOf(r.Type), 0
 	switch r.Type {
 	case protocol.History:
-		read.needsAdmission = CostOfLimit(r.Limit) <= largeRequest
+		expected = CostOfLimit(r.Limit)
 	case protocol.Unread:
-		read.needsAdmission = CostOfChannels(len(r.Channels)) <= largeRequest
-	case protocol.Memberships, protocol.Mentions, protocol.File:
-		read.needsAdmission = true
+		expected = CostOfChannels(len(r.Channels))
 	default:
 	}
-	countsRooms := (r.Type == protocol.Inbox || r.Type == protocol.Unread) && len(r.Channels) != 1
-	if countsRooms || r.Type == protocol.Search || r.Type == protocol.History && r.Selection.Related != nil {
+	read := Read{Reader: member, Shared: shared, needsAdmission: cost.InCrowd && expected <= largeRequest}
+	if cost.IsSlow != nil && cost.IsSlow(r) {
 		read.alone, read.isTotal = r.Type, r.Total
 	}
 	return read
@@ -45,8 +44,7 @@ func ArchiveRead(member string, r *protocol.Request, shared any) Read {
 // take until [MaxReadDelay] after its arrival. Then it waits while a crowd reads the archive.
 // Unless Wait fails, the caller must call leave after the read, and [Budget.Spend] before that.
 func (b *Budget) Wait(ctx context.Context, r Read, arrived time.Time) (leave func(), _ *protocol.Error) {
-	begin, latest := time.Now(), arrived.Add(MaxReadDelay)
-	defer func() { b.noteDelay(time.Since(begin)) }()
+	latest := arrived.Add(MaxReadDelay)
 	leaveLine, ok := b.enterLine(ctx, line{r.Reader, r.alone, r.isTotal}, latest)
 	if !ok {
 		return nil, b.Refuse()
@@ -56,11 +54,14 @@ func (b *Budget) Wait(ctx context.Context, r Read, arrived time.Time) (leave fun
 		leaveLine()
 		return nil, b.Refuse()
 	}
+	b.noteDelay(wait)
 	sleep.For(ctx, wait)
 	if !r.needsAdmission {
 		return leaveLine, nil
 	}
+	begin := time.Now()
 	leaveCrowd, ok := b.admission.enter(ctx, r.Reader, r.Shared)
+	b.noteDelay(time.Since(begin))
 	if !ok {
 		leaveLine()
 		return nil, b.Postpone(unavailable("too many clients are reading stored messages: try again later"))
@@ -71,14 +72,33 @@ func (b *Budget) Wait(ctx context.Context, r Read, arrived time.Time) (leave fun
 	}, nil
 }
 
-// delay is like [Budget.Wait] for a join, which cannot be refused once it has begun.
-func (b *Budget) delay(ctx context.Context, reader string) {
-	wait, ok := b.reserve(reader, MaxReadDelay)
+// announce adds a large join to [allowance.Joining], or all of a member's connections could begin
+// before any of them is charged. Most read far less than their limit, or only recover. So it first
+// waits for the member's other ones, instead of making the member heavy.
+func (b *Budget) announce(ctx context.Context, member string, expected int) {
+	members, begin := b.actions.members, time.Now()
+	defer func() { b.noteDelay(time.Since(begin)) }()
+	for pause := time.Millisecond; !members.AddJoining(member, expected); pause = min(2*pause, announcePause) {
+		if b.IsHeavy(member) || time.Since(begin) >= MaxReadDelay || !sleep.For(ctx, pause) {
+			members.Add(member, allowance.Joining, expected)
+			return
+		}
+	}
+}
+
+// announcePause is the longest time between two attempts of [Budget.announce].
+const announcePause = 50 * time.Millisecond
+
+// delay is like [Budget.Wait] for a join that has begun. That has passed [Client.AdmitReplay], so
+// it only fails if many others have done so at the same moment.
+func (b *Budget) delay(ctx context.Context, reader string) (hasTurn bool) {
+	wait, ok := b.reserve(reader, 2*MaxReadDelay)
 	if !ok {
-		wait = MaxReadDelay
+		b.actions.opts.OnLimit("storedReads")
 	}
 	b.noteDelay(wait)
 	sleep.For(ctx, wait)
+	return ok
 }
 
 // noteDelay leaves out the time that taking a free turn needs.
@@ -112,11 +132,15 @@ func (b *Budget) enterLine(ctx context.Context, l line, latest time.Time) (leave
 		if other == nil {
 			break
 		}
+		begin, isFree := time.Now(), false
 		select {
 		case <-other:
+			isFree = true
 		case <-time.After(time.Until(latest)):
-			return nil, false
 		case <-ctx.Done():
+		}
+		b.noteDelay(time.Since(begin))
+		if !isFree {
 			return nil, false
 		}
 	}

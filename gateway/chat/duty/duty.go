@@ -1,9 +1,8 @@
 // Package duty decides which gateway does a job for the whole cluster, such as sending notices.
 //
 // That is the archiver, unless it fails its test of what the job needs. It then lends the job to a
-// gateway with a better result, for as long as it renews the loan. If there is none, or the others
-// are too old to know the question, the archiver keeps the job. Two gateways may have it for a few
-// seconds, as during an overlapping deployment.
+// gateway with a better result, for as long as it renews the loan. If there is none, the archiver
+// keeps the job. Two gateways may have it for a few seconds, as during an overlapping deployment.
 package duty
 
 import (

@@ -18,7 +18,7 @@ import (
 )
 
 // A cluster has three gateways, of which the first is the archiver. Each letter of state says
-// whether one passes its test, is unsure, fails it, is too old to know the question, or is gone.
+// whether one passes its test, is unsure, fails it, or is gone.
 type cluster struct {
 	state   atomic.Value
 	answers [3]ask.Handlers
@@ -34,7 +34,7 @@ func (c *cluster) Ask(ctx context.Context, kind string, body []byte, to ...hub.B
 		if len(to) > 0 && !slices.Contains(to, r.Boot) {
 			continue
 		}
-		if !c.is(i, 'o') && !c.is(i, 'g') {
+		if !c.is(i, 'g') {
 			r.Body, r.Err = c.answers[i][kind](ctx, "archiver", body)
 		}
 		replies = append(replies, r)
@@ -70,8 +70,8 @@ func TestOneGatewayHasTheDutyAndCanDoItIfAnyCan(t *testing.T) {
 			{"fpp", 2},
 			{"fpg", 1},
 			{"fff", 0},
-			{"foo", 0},
-			{"fop", 2},
+			{"fgg", 0},
+			{"fgp", 2},
 			{"ppp", 0},
 			{"ffu", 2},
 			{"uuu", 0},

@@ -2,13 +2,15 @@ package files
 
 import (
 	"context"
-	"sync"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/starling-realtime/starling/gateway/base/coalesce"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// cacheBytes limits a [partCache]. A part counts with entryBytes more than its size.
-const cacheBytes, entryBytes = 16 << 20, 256
+// cachedParts limits a [partCache] to 16 MiB.
+const cachedParts = 16 << 20 / postgres.PartBytes
 
 // A partID names the part n of a file.
 type partID struct {
@@ -17,55 +19,36 @@ type partID struct {
 }
 
 // A partCache has the parts that were read last, which never change. It says nothing about whether
-// their file may still be served. The zero value is ready.
+// their file may still be served.
 type partCache struct {
-	reads coalesce.Group[partID, []byte]
-
-	mu    sync.Mutex
-	parts map[partID][]byte
-	order []partID // oldest first
-	bytes int
+	reads  coalesce.Group[partID, [][]byte]
+	recent *lru.Cache[partID, []byte]
 }
 
-// get returns a part, which callers must not modify. Of those who miss it together, one calls read.
-func (c *partCache) get(ctx context.Context, id partID, read func(context.Context) ([]byte, error)) ([]byte, error) {
-	if part := c.find(id); part != nil {
-		return part, nil
+func newPartCache() *partCache {
+	recent, _ := lru.New[partID, []byte](cachedParts) // it only fails for a size below 1
+	return &partCache{recent: recent}
+}
+
+// get returns a part, and perhaps those that follow it. Callers must not modify them. Of those who
+// miss it together, one calls read.
+func (c *partCache) get(
+	ctx context.Context, id partID, read func(context.Context) ([][]byte, error),
+) ([][]byte, error) {
+	if part, ok := c.recent.Get(id); ok {
+		return [][]byte{part}, nil
 	}
-	return c.reads.Do(ctx, id, func(ctx context.Context) ([]byte, error) {
-		if part := c.find(id); part != nil {
-			return part, nil
+	return c.reads.Do(ctx, id, func(ctx context.Context) ([][]byte, error) {
+		if part, ok := c.recent.Get(id); ok {
+			return [][]byte{part}, nil
 		}
-		part, err := read(ctx)
-		if err == nil {
-			c.add(id, part)
+		parts, err := read(ctx)
+		if err != nil {
+			return nil, err
 		}
-		return part, err
+		for i, part := range parts {
+			c.recent.Add(partID{id.file, id.n + i}, part)
+		}
+		return parts, nil
 	})
-}
-
-func (c *partCache) find(id partID) []byte {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.parts[id]
-}
-
-func (c *partCache) add(id partID, part []byte) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.parts == nil {
-		c.parts = make(map[partID][]byte)
-	}
-	c.parts[id], c.order = part, append(c.order, id)
-	c.bytes += entryBytes + len(part)
-	for ; c.bytes > cacheBytes; c.order = c.order[1:] {
-		c.bytes -= entryBytes + len(c.parts[c.order[0]])
-		delete(c.parts, c.order[0])
-	}
-}
-
-func (c *partCache) clear() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.parts, c.order, c.bytes = nil, nil, 0
 }

@@ -12,20 +12,18 @@ import (
 
 func TestOnlyTheLatestPartsStayInMemory(t *testing.T) {
 	t.Parallel()
-	var cache partCache
-	part := make([]byte, postgres.PartBytes)
+	cache := newPartCache()
+	part := [][]byte{make([]byte, postgres.PartBytes)}
 	isCached := func(n int) bool {
-		_, err := cache.get(t.Context(), partID{"video", n}, func(context.Context) ([]byte, error) { return nil, io.EOF })
+		_, err := cache.get(t.Context(), partID{"video", n}, func(context.Context) ([][]byte, error) { return nil, io.EOF })
 		return err == nil
 	}
-	const parts, fitting = 1000, cacheBytes / (postgres.PartBytes + entryBytes)
+	const parts, fitting = 1000, 16 << 20 / postgres.PartBytes
 	for n := range parts {
-		_, err := cache.get(t.Context(), partID{"video", n}, func(context.Context) ([]byte, error) { return part, nil })
+		_, err := cache.get(t.Context(), partID{"video", n}, func(context.Context) ([][]byte, error) { return part, nil })
 		require.NoError(t, err)
 	}
 	for n := range parts {
 		require.Equal(t, n >= parts-fitting, isCached(n), "part %d", n)
 	}
-	cache.clear()
-	require.False(t, isCached(parts-1))
 }

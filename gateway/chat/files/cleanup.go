@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/worker"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -37,7 +37,7 @@ func (f *Files) Run(ctx context.Context) {
 	h := f.opts.History
 	var recounted time.Time
 	for pause := time.Second; sleep.For(ctx, pause); {
-		f.parts.clear()
+		f.parts.recent.Purge()
 		cleans, more := f.opts.Cleans(), false
 		if !cleans { // also during an outage: what the checks have seen would be outdated
 			f.checks = nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gabriel-vasile/mimetype"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/bucket"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -38,8 +38,10 @@ func (f *Files) Put(ctx context.Context, id string, body io.Reader, length int64
 	case err != nil:
 	case length >= 0 && length != file.Size:
 		return nil, wrongSize(file)
-	case file.Type != "":
-		return file, nil
+	case file.Type != "": // a repeated request
+		if err = f.opts.DB.AwaitStandby(ctx); err == nil {
+			return file, nil
+		}
 	case file.InBucket && f.opts.Bucket == nil: // as during a rollout
 		err = errNoBucket
 	default:
@@ -132,30 +134,19 @@ func (f *Files) deleteObjects(ctx context.Context, id string, attempts int) erro
 	return nil
 }
 
-// putParts only takes a connection to the database once it has all of a part.
-func (f *Files) putParts(ctx context.Context, file *postgres.File, content io.Reader) error {
-	part := make([]byte, min(file.Size, postgres.PartBytes))
-	for n, left := 0, file.Size; left > 0; n, left = n+1, left-postgres.PartBytes {
-		part = part[:min(left, postgres.PartBytes)]
-		if _, err := io.ReadFull(content, part); err != nil {
-			return err
-		}
-		if err := f.opts.DB.PutPart(ctx, file, n, part); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // A Content reads the bytes of a file. It only begins at the first Read after a Seek.
 type Content struct {
 	ctx    context.Context //nolint:containedctx // io.Reader has no context
 	files  *Files
 	file   *postgres.File
 	offset int64
-	// object is the open one in the bucket, and part the unread rest of a row. Both begin at offset.
+	// begin is the offset of the last Seek.
+	begin int64
+	// object is the open one in the bucket, and parts the unread rest of rows. Both begin at offset.
 	object io.ReadCloser
-	part   []byte
+	parts  [][]byte
+	// ahead is what it has taken from [Files.readAhead].
+	ahead int
 	// Err is why a Read has failed, or nil.
 	Err *protocol.Error
 }
@@ -174,16 +165,17 @@ func (c *Content) Seek(offset int64, whence int) (int64, error) {
 		offset += c.file.Size
 	}
 	c.Close()
-	c.offset = offset
+	c.offset, c.begin = offset, offset
 	return offset, nil
 }
 
-// Close frees the connection to the bucket.
+// Close frees the connection to the bucket, and the parts that were read ahead.
 func (c *Content) Close() {
 	if c.object != nil {
 		_ = c.object.Close() // it was only read
 	}
-	c.object, c.part = nil, nil
+	c.files.readAhead.Release(int64(c.ahead))
+	c.object, c.parts, c.ahead = nil, nil, 0
 }
 
 // Read implements [io.Reader].
@@ -236,39 +228,4 @@ func (c *Content) readObject(p []byte) (n int, err error) {
 		return n, nil
 	}
 	return n, err
-}
-
-// loadPart returns the part n of a file. In a bucket, that must be its only one.
-func (f *Files) loadPart(ctx context.Context, file *postgres.File, n int) ([]byte, error) {
-	if !file.InBucket {
-		return f.opts.DB.Part(ctx, file.ID, n)
-	}
-	object, err := f.openObject(ctx, file, 0)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = object.Close() }() // it was only read
-	part := make([]byte, file.Size)
-	_, err = io.ReadFull(object, part)
-	return part, err
-}
-
-func (c *Content) readPart(p []byte) (int, error) {
-	if len(c.part) == 0 {
-		id := partID{c.file.ID, int(c.offset / postgres.PartBytes)}
-		part, err := c.files.parts.get(c.ctx, id, func(ctx context.Context) ([]byte, error) {
-			return c.files.loadPart(ctx, c.file, id.n)
-		})
-		if err != nil {
-			return 0, err
-		}
-		start := c.offset % postgres.PartBytes
-		if start >= int64(len(part)) {
-			return 0, io.ErrUnexpectedEOF
-		}
-		c.part = part[start:]
-	}
-	n := copy(p, c.part)
-	c.part = c.part[n:]
-	return n, nil
 }

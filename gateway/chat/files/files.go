@@ -2,25 +2,27 @@
 // no message lists it. Package transfer serves the addresses that it signs.
 //
 // Files: files.go answers the requests for addresses, tickets.go signs those, content.go writes and
-// reads the bytes, cache.go shares them among readers, and cleanup.go deletes them.
+// reads the bytes, parts.go does so in the database, cache.go shares them among readers, and
+// cleanup.go deletes them.
 package files
 
 import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/failure"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/worker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/bucket"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -59,13 +61,18 @@ type Files struct {
 	checks []*check
 	// The readers of a new photo all come at once, so they share their reads.
 	lookups coalesce.Group[Lookup, listedFile]
-	parts   partCache
+	parts   *partCache
 	keys    coalesce.Group[struct{}, []byte]
+	// unstored and readAhead count the parts that wait for the database, and for their clients.
+	unstored, readAhead *semaphore.Weighted
 }
 
 // New returns the files. It deletes none before [Files.Run].
 func New(opts Options) *Files {
-	f := &Files{opts: opts}
+	f := &Files{
+		opts: opts, parts: newPartCache(),
+		unstored: semaphore.NewWeighted(spareParts), readAhead: semaphore.NewWeighted(spareParts),
+	}
 	messages := func(level slog.Level, failed, recovered string) failure.Messages {
 		return failure.Messages{Logger: opts.Logger, Level: level, Failed: failed, Recovered: recovered}
 	}
@@ -123,7 +130,6 @@ func (f *Files) Upload(ctx context.Context, u Upload) (reply protocol.FileReply,
 	}
 	if u.Size > f.opts.MaxBytes {
 		f.opts.OnLimit("storage.files.maxBytes")
-		// The components of 86969ebb take the size after "limit of" from the message.
 		err := protocol.Errorf(protocol.CodeTooLarge, "the file has %s, over the limit of %s (storage.files.maxBytes)",
 			sizeText(u.Size), sizeText(f.opts.MaxBytes))
 		err.LimitBytes = f.opts.MaxBytes
@@ -159,19 +165,7 @@ func (f *Files) Upload(ctx context.Context, u Upload) (reply protocol.FileReply,
 }
 
 // sizeText returns a size for people, such as "25 MB".
-func sizeText(bytes int64) string {
-	const kB, mB, gB = 1e3, 1e6, 1e9
-	switch size := float64(bytes); {
-	case size >= gB:
-		return fmt.Sprintf("%.4g GB", size/gB)
-	case size >= mB:
-		return fmt.Sprintf("%.4g MB", size/mB)
-	case size >= kB:
-		return fmt.Sprintf("%.4g kB", size/kB)
-	default:
-		return fmt.Sprintf("%d bytes", bytes)
-	}
-}
+func sizeText(bytes int64) string { return humanize.SIWithDigits(float64(bytes), 2, "B") }
 
 // A Query asks for a file.
 type Query struct {

@@ -2,12 +2,10 @@ package outbox_test
 
 import (
 	"context"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,10 +14,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/starling-realtime/starling/api/settings"
-	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/internal/measure"
 	"github.com/starling-realtime/starling/internal/postgrestest"
+	"github.com/starling-realtime/starling/internal/proc"
 )
 
 func TestMain(m *testing.M) { gatewaytest.Main(m) }
@@ -32,16 +32,21 @@ func begin(b *testing.B, arrived func()) *postgrestest.Server {
 		cfg.Storage.Postgres = &settings.Postgres{URLSecretRef: *gatewaytest.Secret(b, cfg, db.URL())}
 		opts.Logger = nil
 	})
-	ctx := context.Background()
-	c, err := client.Connect(ctx, "ws://"+g.Address()+"/ws", client.Options{Member: "ann"})
-	require.NoError(b, err)
-	b.Cleanup(func() { c.Close() })
-	_, err = c.Join(ctx, "orders", client.JoinOptions{OnEvent: func(e client.Event) {
-		if _, ok := e.(client.Message); ok {
-			arrived()
+	c := raw.Connect(b, "ws://"+g.Address()+"/ws?member=ann", nil)
+	require.Equal(b, "reply", c.Ask("join", map[string]any{"channel": "orders"}).Type)
+	require.NoError(b, c.SetReadDeadline(time.Time{}))
+	var reading sync.WaitGroup
+	reading.Go(func() {
+		for f, err := c.Read(); err == nil; f, err = c.Read() {
+			if f.Type == "paid" {
+				arrived()
+			}
 		}
-	}})
-	require.NoError(b, err)
+	})
+	b.Cleanup(func() {
+		c.Close()
+		reading.Wait()
+	})
 	gatewaytest.Eventually(b, func() bool { return db.SQL("SELECT to_regclass('starling.outbox') IS NOT NULL")[0] == "t" }, "tables")
 	return db
 }
@@ -89,8 +94,7 @@ func BenchmarkThroughput(b *testing.B) {
 		conns[i] = connect(b, db)
 	}
 	b.ResetTimer()
-	self := strconv.Itoa(os.Getpid())
-	database, all := cpu(b, db), cpuOf(b, self)
+	databaseBefore, othersBefore := cpu(b, db)
 	var group errgroup.Group
 	for _, c := range conns {
 		group.Go(func() error {
@@ -107,37 +111,16 @@ func BenchmarkThroughput(b *testing.B) {
 		<-arrived
 	}
 	b.ReportMetric(float64(total)/b.Elapsed().Seconds(), "messages/s")
-	b.ReportMetric((cpu(b, db)-database)/float64(total)*1e6, "database-µs/message")
-	b.ReportMetric((cpuOf(b, self)-all)/float64(total)*1e6, "others-µs/message")
+	database, others := cpu(b, db)
+	b.ReportMetric((database-databaseBefore).Seconds()*1e6/float64(total), "database-µs/message")
+	b.ReportMetric((others-othersBefore).Seconds()*1e6/float64(total), "others-µs/message")
 	require.NoError(b, group.Wait())
 }
 
-// cpu returns the processor time of the server's processes, in seconds.
-func cpu(b *testing.B, db *postgrestest.Server) (seconds float64) {
+// cpu returns the CPU time of the database, and that of the gateway and the writers.
+func cpu(b *testing.B, db *postgrestest.Server) (database, others time.Duration) {
 	b.Helper()
-	text, err := os.ReadFile(filepath.Join(db.Data, "postmaster.pid"))
+	own, err := proc.Read(os.Getpid())
 	require.NoError(b, err)
-	server, _, _ := strings.Cut(string(text), "\n")
-	return cpuOf(b, server)
-}
-
-// cpuOf returns the processor time of a process and its children, in seconds.
-func cpuOf(b *testing.B, pid string) (seconds float64) {
-	b.Helper()
-	files, err := filepath.Glob("/proc/[0-9]*/stat")
-	require.NoError(b, err)
-	for _, file := range files {
-		stat, _ := os.ReadFile(file) // the process may have ended
-		_, rest, _ := strings.Cut(string(stat), ") ")
-		fields := strings.Fields(rest) // from the third on: see proc(5)
-		if len(fields) < 13 || fields[1] != pid && !strings.HasPrefix(string(stat), pid+" ") {
-			continue
-		}
-		for _, ticks := range fields[11:13] {
-			n, err := strconv.Atoi(ticks)
-			require.NoError(b, err, fmt.Sprint(fields))
-			seconds += float64(n) / 100
-		}
-	}
-	return seconds
+	return measure.DatabaseCPU(b, db), own.CPU
 }

@@ -30,13 +30,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/base/failure"
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
@@ -362,7 +362,7 @@ func (o *Outbox) look(ctx context.Context) error {
 		}
 		return err
 	}
-	// The lock may belong to a gateway of an earlier release. Then this one tries for all others.
+	// The lock may belong to a gateway outside this mesh. Then this one tries for all others.
 	o.election.hold(ctx, idlePause+staleAfter/2)
 	if len(ids) == 0 {
 		o.patience = timeout

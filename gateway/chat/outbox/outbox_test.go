@@ -16,12 +16,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
@@ -112,7 +112,7 @@ func (w *world) add(channels ...string) {
 	defer w.mu.Unlock()
 	for _, c := range channels {
 		w.rows = append(w.rows, postgres.OutboxRow{
-			OutboxRef: postgres.OutboxRef{N: int64(w.added), MID: mid(w.added)}, Channel: c, Type: fmt.Sprint(w.added),
+			N: int64(w.added), MID: mid(w.added), Channel: c, Type: fmt.Sprint(w.added),
 			Payload: []byte("1"),
 		})
 		w.added++

@@ -35,6 +35,9 @@ func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[postgres.Membershi
 		Open: 1, Items: maxLookups, Timeout: checker.Timeout, Patience: checker.Patience,
 		Call: func(ctx context.Context, list []postgres.Membership) ([]postgres.Room, error) {
 			roles, err := r.opts.DB.Roles(ctx, list)
+			if err == nil {
+				err = r.recent.correct(ctx, list, roles)
+			}
 			r.failed("lookup", err)
 			return roles, err
 		},
@@ -89,7 +92,10 @@ func recheck(grants Grants, list []postgres.Change) {
 // say whether all have confirmed that. Changes share requests, of which a gateway only takes a few.
 func (r *Rooms) newConfirmations(ctx context.Context) *fair.Batcher[postgres.Change, bool] {
 	const open = 8
-	ask.Hear(askRecheck, r.opts.Answers, func(list []postgres.Change) { recheck(r.opts.Grants, list) })
+	ask.Hear(askRecheck, r.opts.Answers, func(list []postgres.Change) {
+		r.recent.note(list...)
+		recheck(r.opts.Grants, list)
+	})
 	return fair.NewBatcher(ctx, fair.BatchOptions[postgres.Change, bool]{
 		Open: open, Items: maxChanges, Timeout: 2 * applyTimeout,
 		Call: func(ctx context.Context, list []postgres.Change) ([]bool, error) {

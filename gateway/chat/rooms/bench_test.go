@@ -19,11 +19,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/bench/proc"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
+	"github.com/starling-realtime/starling/internal/proc"
 )
 
 const (

@@ -21,6 +21,9 @@ const (
 	checkEvery = 5 * time.Second
 	// holdFor is how long a gateway that hangs delays the next changes.
 	holdFor = 500 * time.Millisecond
+	// overlapWait is how long a removal waits for an instance outside the mesh. That usually finds it
+	// with its next poll, and otherwise with its next check.
+	overlapWait = checkEvery + time.Second
 	// reloadTime is enough for all gateways to notice missed changes, and to check their members.
 	reloadTime = 3 * checkEvery
 	// maxChanges limits the changes that are handled together.
@@ -40,6 +43,7 @@ type follower struct {
 	opts    *Options
 	inboxes *inboxes
 	lists   *changedLists
+	recent  *recent
 	failed  func(operation string, err error) bool
 	// onUrgent is that of [Rooms.Follow].
 	onUrgent func()
@@ -95,9 +99,11 @@ type batch struct {
 	Changes []postgres.Change `json:"changes"`
 }
 
-func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, auto promauto.Factory) *follower {
+func newFollower(
+	opts *Options, in *inboxes, recent *recent, failed func(string, error) bool, auto promauto.Factory,
+) *follower {
 	f := &follower{
-		opts: opts, inboxes: in, failed: failed, committed: make(signal, 1), missed: make(signal, 1),
+		opts: opts, inboxes: in, recent: recent, failed: failed, committed: make(signal, 1), missed: make(signal, 1),
 		feed: opts.DB.ChangeFeed(), patience: timeout, lists: newChangedLists(),
 		versions: []int64{0}, // nothing was deleted yet
 		applied: auto.NewCounter(prometheus.CounterOpts{
@@ -168,11 +174,12 @@ func (f *follower) run(ctx context.Context) {
 	running.Go(func() {
 		feed := f.opts.DB.ChangeFeed()
 		for isFirst := true; isFirst || sleep.For(ctx, sleep.ToBeat(checkEvery)); isFirst = false {
-			if f.opts.Grants != nil || f.inboxes.isUsed() {
+			if f.opts.Grants != nil || f.inboxes.isUsed() || !f.recent.isEmpty() {
 				f.check(ctx, feed)
 			}
 		}
 	})
+	running.Go(func() { f.trimLog(ctx) })
 	for f.committed.await(ctx) {
 		sleep.For(ctx, f.step(ctx))
 	}
@@ -182,14 +189,35 @@ func (f *follower) run(ctx context.Context) {
 	f.broadcasting.Wait()
 }
 
+// isPolling reports whether it is this gateway's job to poll.
+func (f *follower) isPolling() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.snapshot != ""
+}
+
+// trimLog deletes the old rows of the memberships' log while this gateway polls.
+func (f *follower) trimLog(ctx context.Context) {
+	for pause := time.Minute; sleep.For(ctx, pause); {
+		more := false
+		if f.isPolling() {
+			f.failed("poll", sleep.AtMost(ctx, time.Minute, func(ctx context.Context) (err error) {
+				more, err = f.opts.DB.TrimMembershipLog(ctx)
+				return err
+			}))
+		}
+		pause = time.Minute
+		if more {
+			pause = workPause
+		}
+	}
+}
+
 // step polls if that is this gateway's job, and returns the time until the next step.
 func (f *follower) step(ctx context.Context) (pause time.Duration) {
 	f.polling.Lock()
 	defer f.polling.Unlock()
-	f.mu.Lock()
-	rests := f.snapshot == ""
-	f.mu.Unlock()
-	if rests {
+	if !f.isPolling() {
 		return 0
 	}
 	isBusy := f.feed.HasMore()
@@ -258,6 +286,7 @@ func (f *follower) read(ctx context.Context, mustLook bool) (postgres.Changes, e
 		if err := sleep.AtMost(ctx, timeout, f.feed.Look); err != nil {
 			return postgres.Changes{}, err
 		}
+		f.recent.sawServer(f.feed.Server())
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.patience)
 	defer cancel()
@@ -278,6 +307,7 @@ func (f *follower) check(ctx context.Context, feed *postgres.ChangeFeed) {
 		if err := feed.Look(ctx); err != nil {
 			return err
 		}
+		f.recent.sawServer(feed.Server())
 		changes, err = feed.Read(ctx, maxChanges)
 		return err
 	})
@@ -312,6 +342,7 @@ func (f *follower) apply(b batch) {
 	}
 	f.mu.Unlock()
 	f.applied.Add(float64(len(b.Changes)))
+	f.recent.note(b.Changes...)
 	f.inboxes.changed(b.Changes)
 	recheck(f.opts.Grants, b.Changes)
 	f.lists.add(b.Changes)

@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -8,8 +9,8 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -35,6 +36,8 @@ type InboxQuery struct {
 	// WithTotal adds the sum of all unread counts, and WithHidden the channels that the member has
 	// hidden.
 	WithTotal, WithHidden bool
+	// Arrived lets a first page use a ranking that has begun since, such as for another tab. Optional.
+	Arrived time.Time
 }
 
 // A request reads entries for a watcher.
@@ -111,8 +114,12 @@ func (r *Rooms) Inbox(
 	ctx context.Context, member string, q InboxQuery, may func(channel string) bool,
 ) (protocol.InboxReply, *protocol.Error) {
 	w := r.Watch(member, new(noConn), r.BackendFilter(member, may))
-	defer w.close()
 	reply, _, err := w.Read(ctx, q)
+	if reply.Next.Name == "" {
+		w.close()
+	} else {
+		w.closeAfterNextPages()
+	}
 	return reply, err
 }
 
@@ -150,10 +157,11 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 	if !in.isLoaded(box) {
 		return nil, 0, errOverLimit
 	}
-	r = &request{watcher: w, size: in.size(box), InboxQuery: postgres.InboxQuery{
+	r = &request{
+		watcher: w, size: in.size(box),
 		Member: box.member, AfterAt: q.After.UnixMilli, AfterChannel: q.After.Name, Limit: len(q.Channels),
 		WithHidden: q.WithHidden,
-	}}
+	}
 	if q.Channels != nil {
 		r.Channels = w.listed(q.Channels)
 		return r, len(q.Channels), nil
@@ -163,7 +171,11 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 		r.Channels = w.channels()
 		return r, r.size, nil
 	}
-	ranks, isNew, err := in.ranking(box, isFirstPage)
+	var since time.Time
+	if isFirstPage {
+		since = cmp.Or(q.Arrived, time.Now())
+	}
+	ranks, isNew, err := in.ranking(box, since)
 	if isNew {
 		sorted = r.size
 	}
@@ -210,7 +222,7 @@ func (in *inboxes) recount(ctx context.Context, found [][]postgres.Entry) error 
 			if read == e.Read {
 				continue
 			}
-			e.Read, e.Unread = read, 0
+			e.Read, e.Unread, e.State.MarkedUnread = read, 0, false
 			if read.Compare(e.Last.Position) < 0 {
 				behind = append(behind, e)
 				ranges = append(ranges, postgres.Range{
@@ -248,7 +260,7 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 		}
 		entry := protocol.InboxEntry{
 			Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread,
-			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden, Threads: e.Threads, Room: e.RoomData,
+			Data: e.Data, State: e.State, Threads: e.Threads, Room: e.RoomData,
 		}
 		if notifies(in.opts.History, entry.Channel) {
 			entry.Mentions = &e.Mentions

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -100,10 +100,12 @@ func midsOf(list []postgres.Mention) []string {
 	return mids
 }
 
-// itemOf applies what only the memory knows. The result is empty if the message was deleted.
+// itemOf applies what only the memory knows. The result is empty if the message was deleted, or no
+// longer names the member.
 func (r *Rooms) itemOf(member string, m postgres.Mention, row *message.Message) protocol.Found {
 	current := r.opts.History.Current(*row)
-	if current.IsDeleted() {
+	// Edits skip locked hints, so one survives if the member marks it as read at the same time.
+	if !slices.ContainsFunc(current.Names(), func(n message.Name) bool { return n.Member == member }) {
 		return protocol.Found{}
 	}
 	read := r.opts.History.LatestRead(postgres.Read{Member: member, Channel: m.Channel})
@@ -160,6 +162,9 @@ func (r *Rooms) ReadThread(ctx context.Context, member, channel, about, mid stri
 	if err == nil {
 		isInThread, err = r.opts.DB.ReadThread(ctx, member, about, m)
 	}
+	if err == nil && isInThread {
+		err = r.opts.History.EndMark(ctx, member, channel)
+	}
 	if r.failed("mentions", err) {
 		return unavailable("the position cannot be stored")
 	}
@@ -178,6 +183,9 @@ func (r *Rooms) ClearMentions(ctx context.Context, member, channel string) *prot
 	err := r.opts.History.AwaitArchived(ctx, channel)
 	if err == nil {
 		err = r.opts.DB.ClearMentions(ctx, postgres.Membership{Channel: channel, Member: member})
+	}
+	if err == nil {
+		err = r.opts.History.EndMark(ctx, member, channel)
 	}
 	if r.failed("mentions", err) {
 		return unavailable("mentions cannot be cleared")

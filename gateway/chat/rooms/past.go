@@ -3,13 +3,13 @@ package rooms
 import (
 	"context"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// askHidesPast is only answered by gateways that respect [postgres.Room.HiddenUntil].
-const askHidesPast ask.Kind[ask.None, ask.None] = "rooms.hidesPast"
+// askIsThere only tests that all gateways answer. Its name is part of the mesh's wire format.
+const askIsThere ask.Kind[ask.None, ask.None] = "rooms.hidesPast"
 
 // addWithoutPast is [Rooms.Set] for a member who may not see what was published before the call.
 func (r *Rooms) addWithoutPast(
@@ -47,14 +47,14 @@ func (r *Rooms) addWithoutPast(
 }
 
 // awaitPast waits until the table has all of a channel's messages so far. It fails unless all
-// gateways that may run would hide them.
+// gateways that may run answer.
 func (r *Rooms) awaitPast(ctx context.Context, channel string) *protocol.Error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	h := r.opts.History
-	_, allHide := askAll(ctx, r.opts.Cluster, askHidesPast, ask.None{})
-	if !allHide || h.HasUnreachableGateways() || h.MayOverlap() || !h.AllHaveHistory(channel) {
-		return unavailable("a gateway may be older, or is starting or out of reach, so the past cannot be hidden")
+	_, allAnswer := askAll(ctx, r.opts.Cluster, askIsThere, ask.None{})
+	if !allAnswer || h.HasUnreachableGateways() || h.MayOverlap() || !h.AllHaveHistory(channel) {
+		return unavailable("a gateway is starting or out of reach, so the past cannot be hidden")
 	}
 	if !r.AwaitOutbox(ctx, channel) || !h.AwaitOthers(ctx, channel) || h.AwaitArchived(ctx, channel) != nil {
 		return unavailable("earlier messages are not stored yet, so the past cannot be hidden")

@@ -5,13 +5,18 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// maxUnranked is how many channels the statement for a page sorts itself.
-const maxUnranked = 100
+const (
+	// maxUnranked is how many channels the statement for a page sorts itself.
+	maxUnranked = 100
+	// rankingLife is how long a ranking outlives a backend's request.
+	rankingLife = 10 * time.Second
+)
 
 // A ranking is the order of a large inbox at the time of its first page. With it, later pages only
 // read their own entries, and those that may have moved since. inboxes.mu protects it.
@@ -19,6 +24,7 @@ type ranking struct {
 	// order is nil until it is loaded, and never changes afterwards.
 	order []postgres.Rank
 	moved map[string]bool
+	began time.Time
 }
 
 // compareRanks orders entries as pages list them.
@@ -39,11 +45,11 @@ func (box *inbox) move(channel string) {
 	}
 }
 
-// ranking returns an inbox's ranking. It makes a new one if there is none, or if mustBeNew is set.
-func (in *inboxes) ranking(box *inbox, mustBeNew bool) (r *ranking, isNew bool, err error) {
+// ranking returns an inbox's ranking. It makes a new one unless one has begun since a time.
+func (in *inboxes) ranking(box *inbox, since time.Time) (r *ranking, isNew bool, err error) {
 	in.mu.Lock()
 	r = box.ranking
-	isNew = mustBeNew || r == nil || r.order == nil
+	isNew = r == nil || r.order == nil || !r.began.After(since)
 	in.mu.Unlock()
 	if isNew {
 		r, err = in.rankings.Ask(in.ctx, box.member, box)
@@ -51,11 +57,31 @@ func (in *inboxes) ranking(box *inbox, mustBeNew bool) (r *ranking, isNew bool, 
 	return r, isNew, err
 }
 
+// closeAfterNextPages closes a backend's watcher. One of them stays for a while, so that the next
+// pages find the ranking, unless clients could need the room.
+func (w *Watcher) closeAfterNextPages() {
+	in, box := w.all, w.inbox
+	in.mu.Lock()
+	stays := box.ranking != nil && !box.awaitsPages && int(in.watched.Load()) <= in.opts.MaxWatched/2
+	box.awaitsPages = box.awaitsPages || stays
+	in.mu.Unlock()
+	if !stays {
+		w.close()
+		return
+	}
+	time.AfterFunc(rankingLife, func() {
+		in.mu.Lock()
+		box.awaitsPages = false
+		in.mu.Unlock()
+		w.close()
+	})
+}
+
 // rank makes the rankings of inboxes.
 func (in *inboxes) rank(ctx context.Context, boxes []*inbox) ([]*ranking, error) {
 	list := make([]*ranking, len(boxes))
 	for i, box := range boxes {
-		list[i] = &ranking{moved: make(map[string]bool)}
+		list[i] = &ranking{moved: make(map[string]bool), began: time.Now()}
 		in.mu.Lock()
 		box.ranking = list[i]
 		in.mu.Unlock()

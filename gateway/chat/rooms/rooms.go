@@ -2,7 +2,8 @@
 // inbox and mentions, who has seen a message, and notices about unread ones.
 //
 // The database is the only source. Gateways keep no memberships, counts or previews, only which
-// connection watches which channel, and the order of a large inbox while its pages are read.
+// connection watches which channel, the order of a large inbox while its pages are read, and the
+// latest removals and roles, which recent.go repeats if a failover loses them.
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
@@ -27,10 +28,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/worker"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -84,6 +87,7 @@ type Rooms struct {
 	lookups       *fair.Batcher[postgres.Membership, postgres.Room]
 	confirmations *fair.Batcher[postgres.Change, bool]
 	changes       *follower
+	recent        *recent
 	inboxes       *inboxes
 	notices       *notifier
 	// lists is for the crowd that reloads a list of members after each change.
@@ -96,16 +100,17 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r := &Rooms{opts: opts, errors: auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "starling_rooms_errors_total", Help: "Failed database operations for memberships, inboxes and notices.",
 	}, []string{"operation"})}
+	r.recent = newRecent(&r.opts, r.failed)
 	r.lookups, r.confirmations = r.newLookups(ctx), r.newConfirmations(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
-	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
+	r.changes = newFollower(&r.opts, r.inboxes, r.recent, r.failed, auto)
 	r.notices = &notifier{
 		opts: &r.opts, failed: r.failed, started: time.Now(), wake: make(signal, 1),
 		backlog: worker.NewBacklog("notices", time.Now, opts.Logger, opts.Registerer),
 	}
 	ask.Hear(askClear, r.opts.Answers, func(q clearing) { r.clear(ctx, q) })
 	ask.Hear(askExpired, r.opts.Answers, r.inboxes.expired)
-	ask.Hear(askHidesPast, r.opts.Answers, func(ask.None) {})
+	ask.Hear(askIsThere, r.opts.Answers, func(ask.None) {})
 	opts.DB.OnExpired = func(channels []string) {
 		r.inboxes.expired(channels)
 		for some := range slices.Chunk(channels, maxChanges) {
@@ -120,6 +125,7 @@ func (r *Rooms) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { r.changes.run(ctx) })
 	running.Go(func() { r.changes.lists.run(ctx, r.opts.OnMemberships) })
+	running.Go(func() { r.recent.run(ctx) })
 	running.Go(func() { r.inboxes.run(ctx) })
 	running.Go(func() { r.notices.run(ctx) })
 	running.Wait()
@@ -192,8 +198,8 @@ func (r *Rooms) Remove(ctx context.Context, m postgres.Membership) (removed, par
 func (r *Rooms) refusalOf(err error) *protocol.Error {
 	if errors.Is(err, postgres.ErrTooManyMemberships) {
 		r.opts.OnLimit("membershipsPerMember")
-		_, message, _ := strings.Cut(err.Error(), ": ")
-		return protocol.Errorf(protocol.CodeBadRequest, "%s", message)
+		_, text, _ := strings.Cut(err.Error(), ": ")
+		return protocol.Errorf(protocol.CodeBadRequest, "%s", text)
 	}
 	if r.failed("change", err) {
 		return unavailable("memberships cannot be changed")
@@ -229,15 +235,31 @@ func (r *Rooms) confirm(ctx context.Context, c postgres.Change) bool {
 	if r.opts.Grants == nil {
 		return true
 	}
+	c.Outcome = r.recent.get(c.Membership)
+	h, committed := r.opts.History, time.Now()
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
-	h := r.opts.History
-	mayLeak := c.MayRevoke() && h.MayOverlap()
-	return isComplete && !h.HasUnreachableGateways() && !mayLeak
+	if !isComplete || !c.MayRevoke() {
+		return isComplete && !h.HasUnreachableGateways()
+	}
+	// The other instance of an overlapping deployment can't be asked, but it reads the same tables.
+	for !h.IsCutOff() && h.MayOverlap() && time.Since(committed) < overlapWait {
+		if !sleep.For(ctx, pollPause) {
+			return false
+		}
+	}
+	return !h.IsCutOff()
 }
 
-// SetPreferences mutes or hides a member's room. Nil leaves a setting as it is.
-func (r *Rooms) SetPreferences(ctx context.Context, channel, member string, muted, hidden *bool) *protocol.Error {
-	exists, err := r.opts.DB.SetPreferences(ctx, postgres.Membership{Channel: channel, Member: member}, muted, hidden)
+// SetState changes a member's state in a room.
+func (r *Rooms) SetState(ctx context.Context, channel, member string, change message.StateChange) *protocol.Error {
+	if change.MarkedUnread != nil && *change.MarkedUnread {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		if err := r.opts.History.AwaitRead(ctx, member, channel); r.failed("change", err) {
+			return unavailable("memberships cannot be changed")
+		}
+	}
+	exists, err := r.opts.DB.SetState(ctx, postgres.Membership{Channel: channel, Member: member}, change)
 	if r.failed("change", err) {
 		return unavailable("memberships cannot be changed")
 	}
@@ -284,7 +306,8 @@ func (r *Rooms) List(ctx context.Context, q ListQuery) (list []protocol.Membersh
 	list = make([]protocol.Membership, 0, len(found))
 	for i, row := range found {
 		m := protocol.Membership{
-			Member: row.Read.Member, Role: row.Role, Data: row.Data, Muted: row.IsMuted, HiddenUntil: max(0, row.HiddenUntil),
+			Member: row.Read.Member, Role: row.Role, Data: row.Data, Muted: row.State.Muted,
+			HiddenUntil: max(0, row.HiddenUntil),
 		}
 		if withPositions {
 			read := h.LatestRead(row.Read)

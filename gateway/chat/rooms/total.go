@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )

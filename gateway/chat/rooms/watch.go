@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -86,6 +86,8 @@ type inbox struct {
 	isLoading bool
 	// ranking is nil unless the pages of a large inbox are being read.
 	ranking *ranking
+	// awaitsPages is set while a watcher stays for a backend's next pages.
+	awaitsPages bool
 }
 
 // A roomRef is one of an inbox's rooms. It has the inbox's index in room.inboxes, so that leaving a

@@ -10,9 +10,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/words"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/gateway/words"
 	"github.com/starling-realtime/starling/hub"
 )
 

@@ -7,16 +7,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/words"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/gateway/words"
 	"github.com/starling-realtime/starling/internal/measure"
 )
 
 // Whatever a block contains, its entries can be tested, and are the same once they are stored
 // again.
 func FuzzEntries(f *testing.F) {
-	start := postgres.Place{Channel: "chat:1", Position: message.Position{At: 1767225600123, Boot: 7, Number: 3}}
+	start := postgres.Place{Channel: "chat:1", At: 1767225600123, Boot: 7, Number: 3}
 	first := entry{start.Position, hashesOf([]byte(`{"text":"Two invoices"}`))}
 	long := entry{message.Position{At: start.At + 5, Boot: 1 << 63}, bytes.Repeat([]byte{1, 2, 3}, blockBytes)}
 	f.Add(long.appendTo(first.appendTo(nil, start.Position), start.Position))

@@ -17,16 +17,15 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/starling-realtime/starling/api/settings"
-	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/chat/search"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
-	"github.com/starling-realtime/starling/internal/bench/proc"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/measure"
 	"github.com/starling-realtime/starling/internal/postgrestest"
+	"github.com/starling-realtime/starling/internal/proc"
 )
 
 var storedMessages = flag.Int("stored-messages", 10_000_000, "messages in TestMeasureLargeDatabase, from 100,000")
@@ -212,8 +211,7 @@ func (a *archive) measureSearch(t *testing.T) {
 	} {
 		member := fmt.Sprint("ann", i) // each has a fresh allowance for reading
 		a.db.SQL("INSERT INTO starling.memberships SELECT channel, '" + member + "' FROM starling.memberships WHERE member = 'ann'")
-		c, err := client.Connect(t.Context(), a.gateway.Client.URL, client.Options{Member: member})
-		require.NoError(t, err)
+		c := raw.Connect(t, "ws://"+a.gateway.Address()+"/ws?member="+member, nil)
 		times, found, cpu := make(measure.Times, 9), 0, a.cpu(t)
 		for n := range times {
 			time.Sleep(200 * time.Millisecond)
@@ -235,15 +233,26 @@ func (a *archive) cpu(t *testing.T) time.Duration {
 	return measure.DatabaseCPU(t, a.db) + own.CPU
 }
 
-func find(t *testing.T, c *client.Client, query string) (found int) {
+func find(t *testing.T, c *raw.Client, query string) (found int) {
 	t.Helper()
 	const wanted = 20
-	for cursor := ""; ; {
-		page, err := c.Search(t.Context(), query, client.SearchOptions{Cursor: cursor, Limit: wanted - found})
-		require.NoError(t, err)
+	for request := map[string]any{"query": query}; ; {
+		request["limit"] = wanted - found
+		var page struct {
+			Messages     []json.RawMessage
+			Next, Code   string
+			Partial      bool
+			RetryAfterMs int
+		}
+		require.NoError(t, json.Unmarshal(c.Ask("search", request).Payload, &page))
+		if page.Code == "rate_limited" { // a run of short pages can reach the limit
+			time.Sleep(time.Duration(page.RetryAfterMs) * time.Millisecond)
+			continue
+		}
+		require.Empty(t, page.Code)
 		require.False(t, page.Partial)
-		cursor, found = page.Next, found+len(page.Messages)
-		if cursor == "" || found == wanted {
+		request["cursor"], found = page.Next, found+len(page.Messages)
+		if page.Next == "" || found == wanted {
 			return found
 		}
 	}

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
-	"github.com/starling-realtime/starling/gateway/base/words"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/gateway/words"
 )
 
 const (

@@ -24,11 +24,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/base/failure"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
-	"github.com/starling-realtime/starling/gateway/base/words"
 	"github.com/starling-realtime/starling/gateway/base/worker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/gateway/words"
 	"github.com/starling-realtime/starling/internal/meter"
 )
 

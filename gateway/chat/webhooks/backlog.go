@@ -39,6 +39,7 @@ type entry struct {
 	// member is the channel's name if the event has no member.
 	member string
 	bytes  int
+	at     time.Time
 }
 
 // progressBytes returns the most that a channel adds to a push.
@@ -48,14 +49,14 @@ func progressBytes(name string) int {
 }
 
 // add appends an event to its channel.
-func (b *backlog) add(e *Event, position uint64) {
+func (b *backlog) add(e *record, position uint64) {
 	c := b.channels[e.Channel]
 	if c == nil {
 		c = &channel{name: e.Channel}
 		b.channels[c.name], b.added = c, append(b.added, c)
 		b.bytes += progressBytes(c.name)
 	}
-	c.waiting = append(c.waiting, entry{c, position, cmp.Or(e.Member, e.Channel), e.size()})
+	c.waiting = append(c.waiting, entry{c, position, cmp.Or(e.Member, e.Channel), e.size(), e.at})
 }
 
 // remove removes a channel's first event.
@@ -119,8 +120,8 @@ func (j *journal) openBacklog(h *hook) *backlog {
 	b := &backlog{epoch: j.epoch, channels: make(map[string]*channel), read: others, ahead: others}
 	for position := max(j.delivered[h.key], j.first); position < others; position++ {
 		r := &j.records[position-j.first]
-		if j.cursor(h, r.Channel) <= position && h.wants(r.Type, r.Channel) {
-			b.add(&r.Event, position)
+		if j.owes(h, r, position) {
+			b.add(r, position)
 		}
 	}
 	return b
@@ -140,13 +141,13 @@ func (j *journal) refill(h *hook, b *backlog) bool {
 	h.expired = b.expire(h.expired, j.first)
 	for b.read = max(b.read, j.first); b.read < min(j.stored, j.end()); b.read++ {
 		r := &j.records[b.read-j.first]
-		if r.forgotten || !h.wants(r.Type, r.Channel) {
+		if r.forgotten || !r.isFor(h) {
 			continue
 		}
 		if b.channels[r.Channel] == nil && b.bytes >= maxProgressBytes/len(j.hooks) {
 			break
 		}
-		b.add(&r.Event, b.read)
+		b.add(r, b.read)
 	}
 	if isOutdated || len(b.channels) == 0 {
 		j.setProgress(h, b.progress())

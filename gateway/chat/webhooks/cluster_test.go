@@ -32,6 +32,9 @@ type network struct {
 	ids   int
 	// standalone is set if the only gateway has no cluster.
 	standalone bool
+	// store is the database, if there is one, and more are further webhooks with their endpoints.
+	store Store
+	more  map[string]transport
 }
 
 // A node is one of the gateways.
@@ -68,7 +71,16 @@ func (net *network) start(t *testing.T, endpoint transport) *node {
 	if !net.standalone {
 		opts.Cluster = n
 	}
+	opts.Store = net.store
+	for key := range net.more {
+		target := opts.Targets[0]
+		target.Name, target.Key = key, key
+		opts.Targets = append(opts.Targets, target)
+	}
 	n.Webhooks = New(opts)
+	for _, s := range n.senders[1:] {
+		s.client.Transport = net.more[s.key]
+	}
 	n.senders[0].client.Transport = transport(func(body []byte, header http.Header) (int, error) {
 		if !net.has(boot) {
 			return 0, errors.New("crashed")
@@ -430,7 +442,6 @@ func TestEventsBetweenTwoBeats(t *testing.T) {
 		require.Empty(t, box.take(beat/4))
 		require.EqualValues(t, 3, follower.journal.state().Next)
 		time.Sleep(beat)
-		follower.stop()
 		require.Equal(t, []int64{1, 0}, []int64{leader.broadcasts.Load(), follower.broadcasts.Load()})
 	})
 }

@@ -11,6 +11,7 @@
 // [Notices] use the same two, but come from a table instead of the journal: see
 // ../rooms/noticesender.go.
 //
-// policy.go decides what follows a failed request, for both. Events that keep failing expire in
-// [journal.trim]. refusals.go drops them sooner after a 4xx.
+// policy.go decides what follows a failed request, for both. expiry.go drops events that keep
+// failing while the endpoint works, and refusals.go does so sooner after a 4xx. If no gateway
+// remains to take over, saved.go keeps the waiting events in the database.
 package webhooks

@@ -2,6 +2,8 @@ package webhooks
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"sync/atomic"
@@ -111,6 +113,12 @@ type hook struct {
 	// expired has the channels whose dropped events may still be in a [backlog]. The journal's lock
 	// guards it.
 	expired []string
+}
+
+// id identifies the webhook in the database. Unlike its key, it shows no token in the URL.
+func (h *hook) id() string {
+	sum := sha256.Sum256([]byte(h.key))
+	return hex.EncodeToString(sum[:8])
 }
 
 // wantsAny reports whether the webhook gets any events about a subject.

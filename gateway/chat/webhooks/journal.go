@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// retryFor is how long the leader tries to deliver an event.
-	retryFor = 5 * time.Minute
 	// keepFor is how long events stay in the journal after their delivery. It must be longer than any
 	// period in which two gateways disagree about who is present.
 	keepFor = time.Minute
@@ -124,6 +122,13 @@ type record struct {
 	at time.Time
 	// forgotten is set if the message was deleted or dropped. Nobody gets it.
 	forgotten bool
+	// done has the IDs of the webhooks that had got it before it was saved: see saved.go.
+	done []string
+}
+
+// isFor reports whether a webhook is to get the event.
+func (r *record) isFor(h *hook) bool {
+	return h.wants(r.Type, r.Channel) && (r.done == nil || !slices.Contains(r.done, h.id()))
 }
 
 // forget removes the message, and returns its size.
@@ -314,7 +319,6 @@ func (j *journal) trim() {
 	now, n := j.now(), 0
 	for ; n < len(j.records); n++ {
 		r, position := &j.records[n], j.first+uint64(n)
-		age := now.Sub(r.at)
 		if j.bytes > maxJournalBytes && !j.isDelivered(r, position) {
 			j.bytes -= j.shed(j.records[n:], maxJournalBytes, func(i int) {
 				if j.isLeading() {
@@ -322,7 +326,7 @@ func (j *journal) trim() {
 				}
 			})
 		}
-		if j.bytes <= maxJournalBytes && age <= retryFor && (age <= keepFor || !j.isDelivered(r, position)) {
+		if j.bytes <= maxJournalBytes && (now.Sub(r.at) <= keepFor || !j.isDelivered(r, position)) {
 			break
 		}
 		j.bytes -= r.size()
@@ -342,7 +346,7 @@ func (j *journal) isDelivered(r *record, position uint64) bool {
 // held.
 func (j *journal) drop(r *record, position uint64) {
 	for _, h := range j.hooks {
-		if j.cursor(h, r.Channel) <= position && h.wants(r.Type, r.Channel) {
+		if j.owes(h, r, position) {
 			if !r.forgotten {
 				h.dropped.Add(1)
 			}
@@ -351,6 +355,11 @@ func (j *journal) drop(r *record, position uint64) {
 			}
 		}
 	}
+}
+
+// owes reports whether a webhook still has to get the event at a position. The lock is held.
+func (j *journal) owes(h *hook, r *record, position uint64) bool {
+	return j.cursor(h, r.Channel) <= position && r.isFor(h)
 }
 
 // isIdle reports whether this gateway has nothing left to do for a webhook. A leader must have

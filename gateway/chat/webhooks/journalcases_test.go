@@ -54,8 +54,11 @@ func TestJournalForgetsItsSize(t *testing.T) {
 	require.EqualValues(t, 100-len(j.records), all.dropped.Load())
 	require.True(t, j.release())
 	require.Len(t, j.next(all, 10).events, 1, "a request has 256 KiB or one event")
-	now = now.Add(retryFor + 1)
-	require.Empty(t, j.next(all, 1).events)
+	now = now.Add(keepFor + 1)
+	for b := j.next(all, 1); len(b.events) > 0; b = j.next(all, 1) {
+		j.confirm(all, b)
+	}
+	j.trim()
 	require.Zero(t, j.bytes)
 }
 
@@ -253,21 +256,21 @@ func TestEventsAreCopiedFirst(t *testing.T) {
 func TestFollowersForget(t *testing.T) {
 	now, theirs := time.Unix(1_000_000, 0), allEvents()
 	follower := newTestJournal(2, theirs, &now)
-	p := push{Epoch: epoch{1, 1}, Records: []pushed{{Event: Event{ID: "a", Type: settings.ClientEvent}}}}
+	p := push{Epoch: epoch{1, 1}, Records: []pushed{{ID: "a", Type: settings.ClientEvent}}}
 	require.EqualValues(t, 1, follower.receive(p, nil).Next)
 	require.EqualValues(t, 1, follower.receive(push{Epoch: p.Epoch, From: 3}, nil).Next, "it can still catch up")
 	require.EqualValues(t, 4, follower.receive(push{Epoch: p.Epoch, First: 4, From: 6}, nil).Next)
 	p.First, p.From, p.Records[0].ID = 5, 5, "b"
 	require.EqualValues(t, 6, follower.receive(p, nil).Next)
 	require.Equal(t, sizeOf(follower.records), follower.bytes)
-	now = now.Add(retryFor + 1)
-	p.From, p.Records[0].ID = 6, "c"
+	now = now.Add(keepFor + 1)
+	p.From, p.Records[0].ID, p.Delivered = 6, "c", map[string]uint64{"a": 6}
 	require.EqualValues(t, 7, follower.receive(p, nil).Next)
 	require.Len(t, follower.records, 1)
 	require.Zero(t, theirs.dropped.Load())
 	now = now.Add(time.Second)
 	require.Zero(t, follower.delay(theirs))
-	p.Records = append(p.Records, pushed{Event: Event{ID: "d", Type: settings.ClientEvent}})
+	p.Records = append(p.Records, pushed{ID: "d", Type: settings.ClientEvent})
 	require.EqualValues(t, 8, follower.receive(p, nil).Next, "c is known")
 	require.Equal(t, "d", follower.records[1].ID)
 	p.Records = p.Records[:1]
@@ -299,10 +302,10 @@ func TestNewLeaderMayLackEvents(t *testing.T) {
 		now := time.Unix(1_000_000, 0)
 		j := newTestJournal(2, allEvents(), &now)
 		j.receive(push{Epoch: epoch{1, 1}, Delivered: map[string]uint64{"a": 1}, Records: []pushed{
-			{Event: Event{ID: "a", Type: settings.ClientEvent}},
-			{Event: Event{ID: "b", Type: settings.ClientEvent}},
-			{Event: Event{ID: "c", Type: settings.MemberAdded, Channel: "r", Member: "ann"}},
-			{Event: Event{ID: "d", Type: settings.MemberRemoved, Channel: "r", Member: "ben"}},
+			{ID: "a", Type: settings.ClientEvent},
+			{ID: "b", Type: settings.ClientEvent},
+			{ID: "c", Type: settings.MemberAdded, Channel: "r", Member: "ann"},
+			{ID: "d", Type: settings.MemberRemoved, Channel: "r", Member: "ben"},
 		}}, func(s subject, fn func(bool)) { fn(s.member == "ann") })
 		j.observe(subject{"r", "ann"}, false)
 		j.observe(subject{"r", "ben"}, true)
@@ -448,13 +451,13 @@ func TestMismatches(t *testing.T) {
 func TestOutdatedEventsAreCorrected(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	j := newTestJournal(2, allEvents(), &now)
-	joined := pushed{Event: Event{Type: settings.MemberAdded, Channel: "r", Member: "ann"}}
+	joined := pushed{Type: settings.MemberAdded, Channel: "r", Member: "ann"}
 	j.receive(push{Epoch: epoch{1, 1}, Records: []pushed{joined}}, func(_ subject, fn func(bool)) { fn(false) })
 	require.Empty(t, j.mismatches(now.Add(mismatchAfter)), "the leader may be slow")
 	require.Equal(t, []mismatch{{"r", "ann", false}}, j.mismatches(now.Add(mismatchAfter+1)))
 }
 
-// An event is retried for five minutes in total, whichever gateways it passes through.
+// The delay of a webhook counts from the event, whichever gateways it passes through.
 func TestEventsKeepTheirAge(t *testing.T) {
 	now, all := time.Unix(1_000_000, 0), allEvents()
 	leader, follower := newTestJournal(1, all, &now), newTestJournal(2, all, &now)
@@ -505,7 +508,7 @@ func TestUncertainReportsAreConfirmed(t *testing.T) {
 	p := push{Epoch: epoch{2, 2}}
 	for age, want := range []int{0, 1} {
 		p.Records = []pushed{{
-			Event: Event{Type: settings.MemberAdded, Channel: "r", Member: "ann"}, AgeMs: int64(1000 * (1 - age)),
+			Type: settings.MemberAdded, Channel: "r", Member: "ann", AgeMs: int64(1000 * (1 - age)),
 		}}
 		j.receive(p, func(_ subject, fn func(bool)) { fn(true) })
 		require.Len(t, j.differs, 1-want)
@@ -553,7 +556,7 @@ func TestUnwantedEvents(t *testing.T) {
 	j.release()
 	b := j.next(removals, 1)
 	require.Len(t, b.events, 1)
-	now = now.Add(retryFor + 1)
+	j.publish(Event{Type: settings.ClientEvent, Member: "ann", Message: &Message{Payload: make([]byte, maxJournalBytes)}})
 	require.Empty(t, j.next(removals, 1).events)
 	require.EqualValues(t, 2, removals.dropped.Load())
 }
@@ -565,7 +568,7 @@ func TestUnwantedSubjectsOfOtherGateways(t *testing.T) {
 	j := newTestJournal(1, joins, &now)
 	absent := func(_ subject, fn func(bool)) { fn(false) }
 	j.receive(push{Epoch: epoch{1, 2}, Resigned: true, Records: []pushed{
-		{Event: Event{Type: settings.ChannelOccupied, Channel: "r"}},
+		{Type: settings.ChannelOccupied, Channel: "r"},
 	}}, absent)
 	require.True(t, j.elect(nil))
 	j.take(report{Mismatches: []mismatch{{Channel: "r"}}}, absent)
@@ -586,7 +589,7 @@ func TestEventsAtTheLimitsAreKept(t *testing.T) {
 		j.publish(e)
 	}
 	j.release()
-	now = now.Add(retryFor)
+	now = now.Add(24 * time.Hour)
 	require.Len(t, j.next(all, 10).events, 2)
 	require.Zero(t, all.dropped.Load())
 }

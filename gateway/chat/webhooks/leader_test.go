@@ -30,7 +30,7 @@ func TestFollowersOnlyFollow(t *testing.T) {
 	j := newTestJournal(1, all, &now)
 	require.True(t, j.elect(nil))
 	j.replied(2, push{}, state{})
-	j.receive(push{Epoch: epoch{2, 2}, Records: []pushed{{Event: Event{Type: settings.ClientEvent}}}}, nil)
+	j.receive(push{Epoch: epoch{2, 2}, Records: []pushed{{Type: settings.ClientEvent}}}, nil)
 	require.False(t, j.replied(3, push{}, state{}))
 	require.Empty(t, j.pushes())
 	j.take(report{Mismatches: []mismatch{{Channel: "r"}}}, func(_ subject, fn func(bool)) { fn(false) })
@@ -52,7 +52,7 @@ func TestPositionsEndWithTheirLeader(t *testing.T) {
 	require.True(t, j.release())
 	j.confirm(all, j.next(all, 3))
 
-	missed := pushed{Event: Event{Type: settings.ClientEvent}}
+	missed := pushed{Type: settings.ClientEvent}
 	j.receive(push{Epoch: epoch{2, 2}, Records: []pushed{missed, missed}}, nil)
 	now = now.Add(silence)
 	require.True(t, j.elect(nil))

@@ -116,7 +116,7 @@ func (b *backend) handle(response *httptest.ResponseRecorder, events []Event) {
 			response.WriteHeader(http.StatusInternalServerError)
 		}
 	}
-	_ = json.NewEncoder(response).Encode(map[string][]string{"failed": failed}) //nolint:errchkjson // never fails
+	_ = json.NewEncoder(response).Encode(map[string][]string{"failed": failed})
 }
 
 func (b *backend) arrive(e Event) {

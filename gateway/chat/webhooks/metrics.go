@@ -11,7 +11,7 @@ func (w *Webhooks) scrape(out meter.Scrape) {
 	events := out.Counters("starling_webhook_events_total",
 		"Events that were delivered to a webhook (delivered) or never will be (dropped).", "webhook", "result")
 	failures := out.Counters("starling_webhook_failures_total",
-		"Failed requests to a webhook. They are retried for five minutes.", "webhook")
+		"Failed requests to a webhook. Their events are retried.", "webhook")
 	delay := out.Gauges("starling_webhook_delay_seconds",
 		"Age of the oldest event that this gateway still has to deliver to a webhook.", "webhook")
 	for _, s := range w.senders {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
 const (
@@ -39,10 +40,7 @@ func (r *blame) failures() *blame { return r }
 type item interface{ failures() *blame }
 
 // backoff returns the time to wait after a number of failures in a row, which is at least 1.
-func backoff(failures int) time.Duration {
-	const enough = 10 // doublings to pass lastRetry
-	return min(firstRetry<<min(failures-1, enough), lastRetry)
-}
+func backoff(failures int) time.Duration { return sleep.Backoff(firstRetry, lastRetry, failures) }
 
 func (q *queue[T]) isDown() bool { return q.failures >= outageAfter }
 

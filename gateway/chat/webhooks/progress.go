@@ -7,8 +7,8 @@ const maxProgressBytes = 256 << 10
 
 // A progress says how far a webhook is. The leader copies it to the other gateways. If event 7 of
 // "order:42" keeps failing while all other channels are delivered up to 99, Channels is
-// {"order:42": 7} and Others is 100. journal.delivered is then 7, so an earlier release that takes
-// over repeats events, but misses none.
+// {"order:42": 7} and Others is 100. journal.delivered is then 7, so a gateway that takes over
+// without this progress repeats events, but misses none.
 type progress struct {
 	// Channels has the position of each one's next event, and Others that of all other channels.
 	Channels map[string]uint64 `json:"channels"`

@@ -32,15 +32,15 @@ type push struct {
 type pushed struct {
 	Event
 	AgeMs int64 `json:"ageMs"`
-	// Change replaces the event if a message was edited or deleted. Earlier releases ignore the empty
-	// event, but would take this one for a change of presence.
+	// Change replaces the event if a message was edited or deleted. The event is then empty.
 	Change *Event `json:"change,omitempty"`
-	// Forgotten is that of [record].
-	Forgotten bool `json:"forgotten,omitempty"`
+	// Forgotten and Done are those of [record].
+	Forgotten bool     `json:"forgotten,omitempty"`
+	Done      []string `json:"done,omitempty"`
 }
 
 func (r *record) push(now time.Time) pushed {
-	p := pushed{Event: r.Event, AgeMs: now.Sub(r.at).Milliseconds(), Forgotten: r.forgotten}
+	p := pushed{Event: r.Event, AgeMs: now.Sub(r.at).Milliseconds(), Forgotten: r.forgotten, Done: r.done}
 	if r.isChange() {
 		change := r.Event // a copy, because it is encoded without the lock
 		p.Event, p.Change = Event{}, &change
@@ -49,7 +49,8 @@ func (r *record) push(now time.Time) pushed {
 }
 
 func (p *pushed) record(now time.Time) record {
-	r := record{Event: p.Event, at: now.Add(-time.Duration(p.AgeMs) * time.Millisecond), forgotten: p.Forgotten}
+	age := time.Duration(p.AgeMs) * time.Millisecond
+	r := record{Event: p.Event, at: now.Add(-age), forgotten: p.Forgotten, done: p.Done}
 	if p.Change != nil {
 		r.Event = *p.Change
 	}
@@ -64,6 +65,8 @@ type state struct {
 	Led bool `json:"led"`
 	// Agreed has those mismatches of a [report] with OnlyAsks that match what the leader sees.
 	Agreed []mismatch `json:"agreed,omitempty"`
+	// Stopping is set in the answer to askState once the gateway's last clients have left.
+	Stopping bool `json:"stopping,omitempty"`
 }
 
 // state returns the state of this gateway.
@@ -261,8 +264,8 @@ func (j *journal) accept(p push) []record {
 }
 
 // elect makes this gateway the leader if there is none and no gateway that replied has a more
-// complete journal.
-func (j *journal) elect(others map[hub.Boot]state) (elected bool) {
+// complete journal. Saved events then come before its own.
+func (j *journal) elect(others map[hub.Boot]state, saved ...record) (elected bool) {
 	j.applying.Lock()
 	defer j.applying.Unlock()
 	j.mu.Lock()
@@ -277,13 +280,13 @@ func (j *journal) elect(others map[hub.Boot]state) (elected bool) {
 			return false
 		}
 	}
-	j.lead(own.Epoch.Term + 1)
+	j.lead(own.Epoch.Term+1, saved)
 	return true
 }
 
 // lead makes this gateway the leader and reports the changes that the previous leader did not. The
 // lock is held.
-func (j *journal) lead(term uint64) {
+func (j *journal) lead(term uint64, saved []record) {
 	j.epoch, j.previous = epoch{term, uint64(j.self)}, j.epoch
 	clear(j.followers)
 	clear(j.taken)
@@ -291,6 +294,7 @@ func (j *journal) lead(term uint64) {
 		j.delivered[key] = min(position, j.end()) // the previous leader had more events
 	}
 	j.lagging = cloneProgress(j.lagging, j.end())
+	j.addSaved(saved)
 	for _, s := range slices.SortedFunc(maps.Keys(j.differs), j.reportOrder) {
 		j.report(s, j.differs[s].present)
 	}

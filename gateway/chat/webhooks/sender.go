@@ -32,6 +32,7 @@ type sender struct {
 	// backlog is nil unless this gateway leads. queue has its channels.
 	backlog *backlog
 	queue   *queue[*channel]
+	uptime  uptime
 }
 
 // A request has the first events of some channels, in the order of the journal.
@@ -54,6 +55,7 @@ func (s *sender) run(ctx context.Context) {
 	var sending sync.WaitGroup
 	defer s.client.CloseIdleConnections()
 	defer sending.Wait()
+	sending.Go(func() { s.countUptime(ctx) })
 	for ctx.Err() == nil {
 		requests, next := s.plan()
 		for _, r := range requests {
@@ -208,7 +210,7 @@ func (s *sender) complete(r *request) {
 }
 
 // retry follows a failed request. The scheduler splits one with several events. A single event gets
-// a backoff, or is dropped if the endpoint keeps refusing it.
+// a backoff, or is dropped if the endpoint keeps failing just for it.
 func (s *sender) retry(r *request, err error) {
 	now := time.Now()
 	for _, e := range r.entries {
@@ -221,7 +223,7 @@ func (s *sender) retry(r *request, err error) {
 	if isQueued {
 		return
 	}
-	if refuses(err) && r.isLastAttempt {
+	if refuses(err) && r.isLastAttempt || s.uptime.hasOutlasted(r.entries[0].at, now) {
 		s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", r.events[0].ID, "error", err)
 		s.dropped.Add(1)
 		s.complete(r)

@@ -83,17 +83,18 @@ func eventsIn(t *testing.T, body []byte) []Event {
 	return request.Events
 }
 
-func TestEventsAreRetriedForFiveMinutes(t *testing.T) {
+func TestEventsOutlastAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var attempts []time.Duration
 		var works atomic.Bool
 		begin := time.Now()
 		w := run(t, func(body []byte, _ http.Header) (int, error) {
 			if works.Load() {
-				require.Equal(t, "late", eventsIn(t, body)[0].ID)
 				return http.StatusNoContent, nil
 			}
-			attempts = append(attempts, time.Since(begin))
+			if len(eventsIn(t, body)) > 0 {
+				attempts = append(attempts, time.Since(begin))
+			}
 			return 0, errors.New("connection refused")
 		})
 		w.Publish("early", "r", "ann", Message{Type: "m", Payload: json.RawMessage("1")})
@@ -105,7 +106,7 @@ func TestEventsAreRetriedForFiveMinutes(t *testing.T) {
 		require.Equal(t, map[string]float64{
 			"delivered": 0, "dropped": 0, "failures": float64(len(attempts)), "delay": 240,
 		}, metricsOf(w))
-		time.Sleep(2 * time.Minute)
+		time.Sleep(3 * time.Hour)
 		synctest.Wait()
 		works.Store(true)
 		time.Sleep(time.Minute)
@@ -113,12 +114,12 @@ func TestEventsAreRetriedForFiveMinutes(t *testing.T) {
 		require.Empty(t, w.Failing())
 		s := w.senders[0]
 		require.Equal(t, map[string]float64{
-			"delivered": 1, "dropped": 1, "failures": float64(len(attempts)), "delay": 0,
+			"delivered": 2, "dropped": 0, "failures": float64(len(attempts)), "delay": 0,
 		}, metricsOf(w))
 		require.Empty(t, s.failure())
 		log := w.log.String()
 		require.Equal(t, 1, strings.Count(log, `msg="webhook failed" webhook=shop.example error="connection refused"`), log)
-		require.Equal(t, 1, strings.Count(log, `msg="webhook works again" webhook=shop.example after=6m`), log)
+		require.Equal(t, 1, strings.Count(log, `msg="webhook works again" webhook=shop.example after=3h4m`), log)
 		for i, seconds := range []float64{0, 0.5, 1.5, 3.5, 5.5, 7.5} {
 			require.InDelta(t, seconds, attempts[i].Seconds(), 1, "%v", attempts)
 		}
@@ -218,7 +219,10 @@ func TestRequestIDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ids []string
 		var at []time.Time
-		w := run(t, func(_ []byte, header http.Header) (int, error) {
+		w := run(t, func(body []byte, header http.Header) (int, error) {
+			if len(eventsIn(t, body)) == 0 {
+				return http.StatusOK, nil
+			}
 			ids, at = append(ids, header.Get("Webhook-Id")), append(at, time.Now())
 			if len(ids) <= 2 {
 				return 0, nil

@@ -39,12 +39,14 @@ const (
 	settleTime = 2 * time.Second
 )
 
-// Options configure [Webhooks]. All fields except Cluster and Roots are required.
+// Options configure [Webhooks]. All fields except Cluster, Store and Roots are required.
 type Options struct {
 	Boot    hub.Boot
 	Targets []Target
 	// Cluster is nil for a standalone gateway.
 	Cluster ask.Cluster
+	// Store is nil without a database.
+	Store Store
 	// Answers gets the handlers for questions from other gateways.
 	Answers ask.Handlers
 	// Roots are the authorities that sign the targets' certificates. Nil means the system's.
@@ -66,6 +68,9 @@ type Webhooks struct {
 	// hub is nil while this gateway is starting or stopping. Requests from other gateways then fail.
 	hub  atomic.Pointer[hub.Hub]
 	wake chan struct{}
+	// isStopping is set by [Webhooks.Linger], and lost when [Webhooks.Run] ends.
+	isStopping atomic.Bool
+	lost       atomic.Int64
 }
 
 var _ hub.Observer = (*Webhooks)(nil)
@@ -152,8 +157,8 @@ func (w *Webhooks) Failing() []overview.Webhook {
 	return list
 }
 
-// Run delivers events until ctx is done, and then hands over to another gateway. Call it once h has
-// the presence of all gateways.
+// Run delivers events until ctx is done, and then hands over to another gateway or the database.
+// Call it once h has the presence of all gateways.
 func (w *Webhooks) Run(ctx context.Context, h *hub.Hub) {
 	w.hub.Store(h)
 	sendCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -162,13 +167,18 @@ func (w *Webhooks) Run(ctx context.Context, h *hub.Hub) {
 	for _, s := range w.senders {
 		sending.Go(func() { s.run(sendCtx) })
 	}
+	if w.opts.Store != nil {
+		w.restore(ctx) // before the first election, so that the saved events come first
+		sending.Go(func() { w.watchStore(ctx) })
+	}
 	w.loop(ctx, func() bool { return false })
 	last, cancel := context.WithTimeout(sendCtx, settleTime)
 	defer cancel()
 	w.loop(last, w.isSettled)
 	stop()
 	sending.Wait()
-	w.resign(context.WithoutCancel(ctx))
+	ctx = context.WithoutCancel(ctx)
+	w.save(ctx, w.journal.stranded(w.resign(ctx)))
 }
 
 // loop replicates and reports events until ctx is done or isDone returns true.
@@ -256,16 +266,19 @@ func (w *Webhooks) isSettled() bool {
 	return true
 }
 
-// resign tells the other gateways to elect a new leader at once.
-func (w *Webhooks) resign(ctx context.Context) {
+// resign tells the other gateways to elect a new leader at once. It returns their states, unless no
+// event is waiting.
+func (w *Webhooks) resign(ctx context.Context) map[hub.Boot]state {
 	w.hub.Store(nil)
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	w.replicate(ctx)
 	if p, leading := w.journal.heartbeat(); leading {
 		p.Resigned = true
-		states(ctx, w, askPush, p)
+		return states(ctx, w, askPush, p)
 	}
+	if len(w.journal.stranded(nil)) == 0 {
+		return nil
+	}
+	return states(ctx, w, askState, nil)
 }
 
 // states asks other gateways, and returns the states of those that answer.
@@ -294,12 +307,20 @@ func answer[Q any](w *Webhooks, kind ask.Kind[Q, state], reply func(context.Cont
 		if h == nil {
 			return state{}, errNotReady
 		}
-		return reply(ctx, question, func(s subject, fn func(bool)) { h.Look(s.channel, s.member, fn) })
+		return reply(ctx, question, lookIn(h))
 	})
 }
 
+func lookIn(h *hub.Hub) look {
+	return func(s subject, fn func(bool)) { h.Look(s.channel, s.member, fn) }
+}
+
 func (w *Webhooks) addAnswers() {
-	answer(w, askState, func(context.Context, any, look) (state, error) { return w.journal.state(), nil })
+	answer(w, askState, func(context.Context, any, look) (state, error) {
+		own := w.journal.state()
+		own.Stopping = w.isStopping.Load()
+		return own, nil
+	})
 	answer(w, askPush, func(_ context.Context, p push, l look) (state, error) { return w.journal.receive(p, l), nil })
 	answer(w, askReport, func(ctx context.Context, r report, l look) (state, error) {
 		agreed := r.agreed(l) // first, so that the answer waits until its events are stored

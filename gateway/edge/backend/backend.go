@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
@@ -19,7 +20,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
-	"github.com/starling-realtime/starling/gateway/store/marks"
+	"github.com/starling-realtime/starling/gateway/store/renewals"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -49,13 +50,15 @@ type Options struct {
 	Sessions *session.Server
 	Pool     *fanout.Pool
 	Keys     *dedupe.Cache
+	// Rules is nil if there are none.
+	Rules *auth.Rules
 	// Rooms is nil without a database.
 	Rooms *rooms.Rooms
 	// Files and Search are nil if no channel is kept.
 	Files  *files.Files
 	Search *search.Search
 	// Renewals are from when on members' tokens must have been issued.
-	Renewals *marks.Table[marks.Renewal]
+	Renewals *renewals.Renewals
 	// HasApps is set if there are Pusher apps, whose users have permissions but no tokens.
 	HasApps bool
 	// Cluster is nil for a standalone gateway.

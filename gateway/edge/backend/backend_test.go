@@ -20,18 +20,18 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/session"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
-	"github.com/starling-realtime/starling/gateway/store/marks"
+	"github.com/starling-realtime/starling/gateway/store/renewals"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 )
 
 // A cluster answers all requests alike.
@@ -168,12 +168,12 @@ func TestCountsOfOtherGatewaysAreChecked(t *testing.T) {
 // An API key may publish eight times as fast as a connection. Each has its own limit.
 func TestPublishersArePacedByKey(t *testing.T) {
 	b := newBackend(t, nil)
-	burst, _ := b.opts.Actions.PaceBurst()
+	burst := b.opts.Actions.Pace().Burst
 	require.Zero(t, b.pause("shop", 8*burst))
 	require.Zero(t, b.pause("shop", burst))
-	require.EqualValues(t, 13, b.pause("shop", 0), "a connection would wait for 100 ms")
+	require.Equal(t, 12500*time.Microsecond, b.pause("shop", 0), "a connection would wait for 100 ms")
 	require.Zero(t, b.pause("billing", 0))
-	require.EqualValues(t, 13, b.pause("shop", 0))
+	require.Equal(t, 12500*time.Microsecond, b.pause("shop", 0))
 	b.opts.Clock = func() int64 { return 13 }
 	require.Zero(t, b.pause("shop", 0))
 	for i := range 1000 {
@@ -201,7 +201,7 @@ func TestPayloadsCountForThePace(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b, begin := newBackend(t, nil), time.Now()
-			burst, _ := b.opts.Actions.PaceBurst()
+			burst := b.opts.Actions.Pace().Burst
 			text := strings.Repeat("x", 8*burst-actions.MessageOverhead-len(`""`))
 			send(t.Context(), b, json.RawMessage(`"`+text+`"`))
 			require.Zero(t, b.pause("shop", burst), name)
@@ -217,7 +217,7 @@ func TestBatchesPauseBriefly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		others := new(cluster)
 		b, begin := newBackend(t, others), time.Now()
-		burst, _ := b.opts.Actions.PaceBurst()
+		burst := b.opts.Actions.Pace().Burst
 		large := httpapi.Message{Channel: "r", Type: "m", Payload: json.RawMessage(`"` + strings.Repeat("x", 8*burst) + `"`)}
 		_, err := b.Publish(t.Context(), httpapi.Caller{}, slices.Repeat([]httpapi.Message{large}, 20))
 		require.NoError(t, err)
@@ -327,7 +327,7 @@ func TestConnectionsAreCounted(t *testing.T) {
 	require.Equal(t, 3, count(b.opts.Answers[string(askSend)], `{"member":"ann","type":"m","mid":"1","key":"k"}`))
 	require.Zero(t, count(b.opts.Answers[string(askSend)], `{"member":"ann","type":"m","mid":"2","key":"k"}`), "it is a retry")
 	require.Equal(t, 1, count(b.opts.Answers[string(askSend)], `{"member":"ann","type":"m","mid":"3","channel":"r"}`))
-	b.opts.Renewals = marks.New[marks.Renewal](1<<20, nil)
+	b.opts.Renewals = renewals.New(renewals.Options{Renewal: func(string, int64) {}})
 	require.Zero(t, count(b.opts.Answers[string(askRenew)], `{"member":"ann","issuedFrom":1}`), "they have no tokens")
 	for _, want := range []int{1, 0} {
 		removed, err := b.Remove(t.Context(), "r", "ann")
@@ -448,7 +448,7 @@ func TestResultsCoverAllGateways(t *testing.T) {
 			{Node: "gw-3", Body: []byte(`{"connections":3}`)},
 		}}
 		b, missing := newBackend(t, others), []httpapi.Missing{{Gateway: "gw-1", Reason: "gone"}}
-		b.opts.Renewals = marks.New[marks.Renewal](1<<20, nil)
+		b.opts.Renewals = renewals.New(renewals.Options{Renewal: func(string, int64) {}})
 		ok := func(result any, err error) any { require.NoError(t, err); return result }
 		require.Equal(t, httpapi.Disconnected{Disconnected: 5, Missing: missing}, ok(b.Disconnect(t.Context(), "ann", "")))
 		require.Equal(t, httpapi.Removed{Removed: 5, Missing: missing}, ok(b.Remove(t.Context(), "r", "ann")))
@@ -471,6 +471,7 @@ func (shopApp) Identify(*http.Request) (auth.Identity, error) {
 func (shopApp) AppID() string                            { return "shop" }
 func (a shopApp) Open(*session.Session) session.Receiver { return a }
 func (shopApp) Receive([]byte) protocol.RequestType      { return "" }
+func (shopApp) IsRevoked() bool                          { return false }
 
 func (shopApp) CloseNotice(code protocol.CloseCode, reason string) []byte {
 	return protocol.CloseFrame(code, reason)
@@ -495,7 +496,7 @@ func connectToShop(t *testing.T, b *Backend) *session.Session {
 
 func TestRenewedConnectionsAreCounted(t *testing.T) {
 	b := newBackend(t, nil)
-	b.opts.Renewals = marks.New[marks.Renewal](1<<20, nil)
+	b.opts.Renewals = renewals.New(renewals.Options{Renewal: func(string, int64) {}})
 	connectToShop(t, b)
 	request := fmt.Appendf(nil, `{"member":"ann","issuedFrom":%d}`, time.Now().Add(time.Second).UnixMilli())
 	reply, err := b.opts.Answers[string(askRenew)](t.Context(), "gw-1", request)

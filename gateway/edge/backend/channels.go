@@ -40,9 +40,7 @@ func (b *Backend) Channel(ctx context.Context, name string) (httpapi.Channel, er
 	typing := b.opts.Hub.TypingMembers(name)
 	slices.Sort(typing)
 	return httpapi.Channel{
-		ChannelCount: httpapi.ChannelCount{
-			Name: name, MemberCount: b.opts.Hub.MemberCount(name), Connections: counts[0],
-		},
+		Name: name, MemberCount: b.opts.Hub.MemberCount(name), Connections: counts[0],
 		Typing: orEmpty(typing), Missing: missing,
 	}, nil
 }

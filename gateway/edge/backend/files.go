@@ -3,9 +3,9 @@ package backend
 import (
 	"context"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // Upload implements [httpapi.Backend].

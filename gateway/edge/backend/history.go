@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
@@ -48,7 +49,7 @@ func (b *Backend) History(ctx context.Context, q history.Query) (httpapi.History
 	if err != nil {
 		return httpapi.HistoryPage{}, problemOf(err)
 	}
-	if cost := actions.CostOfPage(&stored.Page); cost > actions.OrdinaryRead { // backends read for many users
+	if cost := actions.CostOfPage(&stored.Page); cost > allowance.OrdinaryRead { // backends read for many users
 		budget.Spend(reader, cost)
 	}
 	page.Messages, page.Offset, page.Newer = storedMessages(stored.Messages), stored.Offset, stored.Newer
@@ -57,6 +58,9 @@ func (b *Backend) History(ctx context.Context, q history.Query) (httpapi.History
 		m := &page.Messages[i]
 		m.Counts, m.Related = make(map[string]int), storedMessages(r.Events) // nil would omit the field
 		maps.Copy(m.Counts, r.Counts)
+	}
+	for i, quoted := range stored.Quoted {
+		page.Messages[i].Quoted = quoted
 	}
 	if stored.More && len(stored.Messages) > 0 {
 		page.Next = stored.Messages[0].MID

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -75,7 +75,8 @@ func (b *Backend) Inbox(
 	if b.opts.Rooms == nil {
 		return protocol.InboxReply{}, problemOf(rooms.NoDatabase())
 	}
-	reply, err := b.opts.Rooms.Inbox(ctx, memberID, rooms.InboxQuery{After: after, Limit: limit, WithTotal: true}, may)
+	query := rooms.InboxQuery{After: after, Limit: limit, WithTotal: after.Name == ""}
+	reply, err := b.opts.Rooms.Inbox(ctx, memberID, query, may)
 	return reply, problemOf(err)
 }
 

@@ -6,13 +6,14 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/session"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/marks"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 // Remove implements [httpapi.Backend].
@@ -36,7 +37,12 @@ func (b *Backend) Renew(ctx context.Context, memberID string) (httpapi.Renewed, 
 	if !sleep.For(ctx, time.Until(from)) {
 		return httpapi.Renewed{}, ctx.Err()
 	}
+	saved := make(chan error, 1)
+	go func() { saved <- b.opts.Renewals.Save(ctx, memberID, from.UnixMilli()) }()
 	n, missing, err := b.count(ctx, askRenew, memberRequest{Member: memberID, IssuedFrom: from.UnixMilli()})
+	if notSaved := <-saved; notSaved != nil { // it applies, but a restart would undo it
+		missing = append(missing, httpapi.Missing{Gateway: "database", Reason: string(postgres.Reason(notSaved))})
+	}
 	return httpapi.Renewed{Connections: n, Missing: missing}, err
 }
 
@@ -44,7 +50,7 @@ func (b *Backend) Renew(ctx context.Context, memberID string) (httpapi.Renewed, 
 func (b *Backend) handleRenew(q memberRequest) countReply {
 	connections := b.opts.Sessions.Renew(q.Member, q.IssuedFrom)
 	// This asks those that have connected in the meantime.
-	b.opts.Renewals.Move(q.Member, "", marks.Renewal(q.IssuedFrom))
+	b.opts.Renewals.Marks.Move(q.Member, "", marks.Renewal(q.IssuedFrom))
 	b.recheck(q.Member)
 	return countReply{Connections: connections}
 }

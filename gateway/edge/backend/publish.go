@@ -19,6 +19,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
@@ -103,6 +104,10 @@ func awaitStored(ctx context.Context, answer <-chan bool) (isPartial bool) {
 func (b *Backend) admit(messages []httpapi.Message) error {
 	for i, m := range messages {
 		if m.Lease() > 0 {
+			// The member could not read this answer, and another one could.
+			if err := b.opts.Rules.CheckColons(m.From, m.Channel); err != nil {
+				return problemOf(protocol.Errorf(protocol.CodeBadRequest, "from: %v", err))
+			}
 			if err := b.opts.Actions.AdmitOpen(m.Channel); err != nil {
 				return problemOf(err)
 			}
@@ -169,7 +174,7 @@ func (b *Backend) publishKeys(caller httpapi.Caller, messages []httpapi.Message)
 	}
 	for i, m := range messages {
 		body := []string{m.Type, canonical(m.KeyedPayload()), m.ExceptConnection, m.ExceptMember}
-		if m.About != "" { // otherwise, earlier releases must get the same key
+		if m.About != "" { // keys are stored, so their form must not change
 			body = append(body, m.About)
 		}
 		if caller.Writer != "" {
@@ -237,10 +242,11 @@ func (b *Backend) pace(caller httpapi.Caller, payloadBytes int) {
 	b.opts.Actions.AwaitRoom()
 }
 
-// pause returns how many milliseconds a key must wait because it publishes faster than clients can
+// pause returns how long a key must wait because it publishes faster than clients can
 // read. [actions.Client.AdmitMessage] does the same for connections.
-func (b *Backend) pause(key string, size int) (waitMs int64) {
-	burst, perSecond := b.opts.Actions.PaceBurst()
+func (b *Backend) pause(key string, size int) time.Duration {
+	pace := b.opts.Actions.Pace()
+	pace.PerSecond, pace.Burst = keyBursts*pace.PerSecond, keyBursts*pace.Burst
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	bucket := b.published[key]
@@ -251,5 +257,5 @@ func (b *Backend) pause(key string, size int) (waitMs int64) {
 		bucket = new(limits.Bucket)
 		b.published[key] = bucket
 	}
-	return bucket.Pour(b.opts.Clock(), size, keyBursts*burst, keyBursts*perSecond)
+	return bucket.Charge(time.Duration(b.opts.Clock())*time.Millisecond, size, pace)
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
-	"github.com/starling-realtime/starling/gateway/store/marks"
+	"github.com/starling-realtime/starling/gateway/store/renewals"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/test/otlp"
+	"github.com/starling-realtime/starling/internal/otlp"
 )
 
 // A conn records the types of the events that it gets.
@@ -188,8 +188,8 @@ func TestChannelState(t *testing.T) {
 	channel, err := b.Channel(t.Context(), "r")
 	require.NoError(t, err)
 	require.Equal(t, httpapi.Channel{
-		ChannelCount: httpapi.ChannelCount{Name: "r", MemberCount: 8, Connections: 10},
-		Typing:       slices.Sorted(slices.Values(members[1:])), Missing: missing,
+		Name: "r", MemberCount: 8, Connections: 10,
+		Typing: slices.Sorted(slices.Values(members[1:])), Missing: missing,
 	}, channel)
 	list, err = b.Channels(t.Context(), startsWith(""), "", 10)
 	require.NoError(t, err)
@@ -233,19 +233,19 @@ func TestRenewedTokens(t *testing.T) {
 		b := newBackend(t, nil)
 		_, err := b.Renew(t.Context(), "ann")
 		requireCode(t, httpapi.CodeBadRequest, err)
-		b.opts.HasApps, b.opts.Renewals = true, marks.New[marks.Renewal](1<<20, nil)
+		b.opts.HasApps, b.opts.Renewals = true, renewals.New(renewals.Options{Renewal: func(string, int64) {}})
 		time.Sleep(300 * time.Millisecond)
 		begin := time.Now()
 		_, err = b.Renew(t.Context(), "ann")
 		require.NoError(t, err)
 		require.Equal(t, 700*time.Millisecond, time.Since(begin))
-		mark, _ := b.opts.Renewals.Get("ann", "")
+		mark, _ := b.opts.Renewals.Marks.Get("ann", "")
 		require.Equal(t, time.Now().UnixMilli(), int64(mark))
 		gone, cancel := context.WithCancel(t.Context())
 		cancel()
 		_, err = b.Renew(gone, "bob")
 		require.ErrorIs(t, err, context.Canceled)
-		_, found := b.opts.Renewals.Get("bob", "")
+		_, found := b.opts.Renewals.Marks.Get("bob", "")
 		require.False(t, found)
 	})
 }

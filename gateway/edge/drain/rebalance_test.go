@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/drain/rebalance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A fakeClient moves to the other gateway when asked, or returns to this one.

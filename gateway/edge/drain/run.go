@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 const (

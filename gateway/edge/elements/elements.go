@@ -26,6 +26,10 @@ const (
 
 const folder = "assets"
 
+// keptByBrowsers lets a page start for a week while its gateway is down. Names have no version, so
+// each file asks for its successor when it runs. Proxies would ignore that, and must keep nothing.
+const keptByBrowsers = "max-age=604800, s-maxage=0"
+
 //go:embed assets/starling-ui.js assets/starling-ui/*.js
 var embedded embed.FS
 
@@ -73,7 +77,7 @@ func (s scripts) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Access-Control-Allow-Origin", "*")
 	h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	h.Set("X-Content-Type-Options", "nosniff")
-	// Names have no version, and a missing file may exist after a rollout.
+	// A missing file may exist after a rollout.
 	h.Set("Cache-Control", "no-cache")
 
 	file, found := s[r.URL.Path]
@@ -91,6 +95,7 @@ func (s scripts) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		chosen = file().gzipped
 		h.Set("Content-Encoding", "gzip")
 	}
+	h.Set("Cache-Control", keptByBrowsers)
 	h.Add("Vary", "Accept-Encoding")
 	h.Set("Content-Type", "text/javascript; charset=utf-8")
 	h.Set("ETag", chosen.etag)

@@ -23,11 +23,15 @@ func request(t *testing.T, method, path, encodings, etag string) *httptest.Respo
 	r.Header.Set("Accept-Encoding", encodings)
 	r.Header.Set("If-None-Match", etag)
 	elements.Handler().ServeHTTP(w, r)
+	caching := "no-cache"
+	if w.Code < http.StatusBadRequest {
+		caching = "max-age=604800, s-maxage=0"
+	}
 	require.Subset(t, w.Header(), http.Header{
 		"Access-Control-Allow-Origin":  {"*"},
 		"Cross-Origin-Resource-Policy": {"cross-origin"},
 		"X-Content-Type-Options":       {"nosniff"},
-		"Cache-Control":                {"no-cache"},
+		"Cache-Control":                {caching},
 	}, path)
 	return w
 }

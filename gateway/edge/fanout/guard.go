@@ -30,6 +30,8 @@ type GuardedConn struct {
 	reader io.Reader
 	// OnRead is called after each Read with the number of bytes, and may pause the reader. Optional.
 	OnRead func(n int)
+	// BeforeRead is called before each Read. Optional.
+	BeforeRead func()
 
 	mu      sync.Mutex
 	socket  *Socket
@@ -57,6 +59,9 @@ func (c *GuardedConn) Bind(s *Socket) {
 
 // Read implements [net.Conn] for a single reader.
 func (c *GuardedConn) Read(b []byte) (int, error) {
+	if c.BeforeRead != nil {
+		c.BeforeRead()
+	}
 	n, err := c.reader.Read(b)
 	if n > 0 && c.OnRead != nil {
 		c.OnRead(n)

@@ -22,6 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 )
 
@@ -119,7 +120,7 @@ func operations() []operation {
 type API struct {
 	opts    Options
 	metrics *metrics
-	rates   rates
+	rates   *limits.Keyed[string]
 	mux     *http.ServeMux
 }
 
@@ -128,18 +129,21 @@ func New(opts Options) *API {
 	opts.Logger = cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))
 	opts.ClientLogger = cmp.Or(opts.ClientLogger, opts.Logger)
 	a := &API{opts: opts, metrics: newMetrics(opts.Registerer), mux: http.NewServeMux()}
-	a.rates.init(opts.Limits)
+	a.rates = newRates(opts.Limits)
 	for _, op := range operations() {
 		a.mux.HandleFunc(op.method+" "+op.path, func(w http.ResponseWriter, r *http.Request) { a.serve(w, r, op) })
 	}
-	a.mux.HandleFunc("GET "+DocumentPath, serveDocument)
+	a.mux.HandleFunc("GET "+DocumentPath, serveJSON(document))
+	a.mux.HandleFunc("GET "+FrameSchemaPath, serveJSON(frameSchema))
 	a.rejectOthers()
 	return a
 }
 
 // rejectOthers registers handlers for unknown paths and for unsupported methods of known paths.
 func (a *API) rejectOthers() {
-	methods := map[string][]string{DocumentPath: {http.MethodGet, http.MethodHead}}
+	methods := map[string][]string{
+		DocumentPath: {http.MethodGet, http.MethodHead}, FrameSchemaPath: {http.MethodGet, http.MethodHead},
+	}
 	for _, op := range operations() {
 		methods[op.path] = append(methods[op.path], op.method)
 		if op.method == http.MethodGet {
@@ -286,6 +290,9 @@ func Bearer(r *http.Request) (key string, ok bool) {
 // DocumentPath is the path of the OpenAPI document. It requires no key.
 const DocumentPath = "/v1/openapi.json"
 
+// FrameSchemaPath is the path of the JSON Schema of the clients' protocol. It requires no key.
+const FrameSchemaPath = "/v1/frames.schema.json"
+
 // EventsPath is the path where clients receive server-sent events. The OpenAPI document describes
 // it, but package gateway serves it because it requires a client's token, not an API key.
 const EventsPath = "/v1/events"
@@ -296,11 +303,18 @@ var document []byte
 // Document returns the OpenAPI document. It must not be modified.
 func Document() []byte { return document }
 
+//go:embed frames.schema.json
+var frameSchema []byte
+
+// FrameSchema returns the JSON Schema of all frames. It must not be modified.
+func FrameSchema() []byte { return frameSchema }
+
 // OperationIDs returns the ids of all operations by method and path.
 func OperationIDs() map[string]string {
 	ids := map[string]string{
 		http.MethodGet + " " + DocumentPath: "getDocument", http.MethodGet + " " + EventsPath: "streamEvents",
 		http.MethodPut + " " + FilePath: "putBytes", http.MethodGet + " " + FilePath: "getBytes",
+		http.MethodGet + " " + FrameSchemaPath: "getFrameSchema",
 	}
 	for _, op := range operations() {
 		ids[op.method+" "+op.path] = op.id
@@ -308,7 +322,9 @@ func OperationIDs() map[string]string {
 	return ids
 }
 
-func serveDocument(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(document)
+func serveJSON(text []byte) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(text)
+	}
 }

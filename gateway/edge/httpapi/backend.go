@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
@@ -44,7 +44,8 @@ type Backend interface {
 	UpdateMembership(
 		ctx context.Context, channel, memberID string, fields postgres.MemberFields,
 	) (exists, partial bool, _ error)
-	// Inbox returns a page of a member's inbox and its total, within the channels that may accepts.
+	// Inbox returns a page of a member's inbox, within the channels that may accepts. The first one
+	// has the totals.
 	Inbox(
 		ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
 	) (protocol.InboxReply, error)
@@ -128,7 +129,7 @@ type Message struct {
 	keyed json.RawMessage
 }
 
-// KeyedPayload returns the payload by which gateways of all releases recognize a retry.
+// KeyedPayload returns the payload by which gateways recognize a retry.
 func (m *Message) KeyedPayload() json.RawMessage {
 	if m.keyed != nil {
 		return m.keyed
@@ -149,7 +150,7 @@ func (m *Message) Signal() *hub.Signal {
 
 // CompactInfo returns the info without whitespace, or "" if there is none.
 func (m *Message) CompactInfo() string {
-	if len(m.Info) == 0 || m.Info[0] == 'n' {
+	if len(m.Info) == 0 || m.Info[0] == 'n' || isEmptyList(m.Info) {
 		return ""
 	}
 	var b bytes.Buffer
@@ -282,6 +283,8 @@ type Stored struct {
 	// Counts and Related are nil unless the query asks for related events.
 	Counts  map[string]int `json:"counts,omitzero"`
 	Related []Stored       `json:"related,omitzero"`
+	// Quoted is only in pages, and not in the messages after an offset.
+	Quoted protocol.Quoted `json:"quoted,omitzero"`
 }
 
 // A Member is a member with its connections.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -48,7 +48,17 @@ func (c *call) readBody() ([]byte, error) {
 	return body, nil
 }
 
+// isEmptyList reports whether a text is [], which is also how PHP encodes an empty object.
+func isEmptyList(text []byte) bool {
+	const space = " \t\r\n"
+	rest, isList := bytes.CutPrefix(bytes.Trim(text, space), []byte("["))
+	return isList && string(bytes.TrimLeft(rest, space)) == "]"
+}
+
 func decodeObject(body []byte, into any) error {
+	if isEmptyList(body) {
+		return nil
+	}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	if err := decoder.Decode(into); err != nil {
 		return malformed(err)

@@ -47,8 +47,8 @@ func TestDocumentHasAllCodes(t *testing.T) {
 	require.Equal(t, codes, d.Components.Schemas.Problem.Properties.Code.Enum)
 }
 
-// Every documented path has a handler. Without API keys, all operations except getDocument return
-// 403.
+// Every documented path has a handler. Without API keys, all operations return 403, except those
+// for the documents.
 func TestDocumentedPathsAreRouted(t *testing.T) {
 	api := httpapi.New(httpapi.Options{Limits: httpapi.Limits{RequestsPerSecond: 1}})
 	documented, err := apitest.Operations()
@@ -65,6 +65,9 @@ func TestDocumentedPathsAreRouted(t *testing.T) {
 		case "getDocument":
 			want = http.StatusOK
 			require.JSONEq(t, string(httpapi.Document()), w.Body.String())
+		case "getFrameSchema":
+			want = http.StatusOK
+			require.JSONEq(t, string(httpapi.FrameSchema()), w.Body.String())
 		}
 		require.Equal(t, want, w.Code, route)
 		require.NoError(t, apitest.Check(r, nil, w.Code, w.Header(), w.Body.Bytes()), route)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 func (a *API) getMember(c *call) (any, error) {

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"regexp"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -68,7 +68,7 @@ func (a *API) addMembership(c *call) (any, error) {
 	return membershipResult("added", added, partial), err
 }
 
-// updateMembership never adds a member. Gateways of earlier releases refuse its method.
+// updateMembership never adds a member.
 func (a *API) updateMembership(c *call) (any, error) {
 	body, err := c.memberFields()
 	if err != nil {

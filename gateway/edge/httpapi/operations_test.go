@@ -157,7 +157,9 @@ func TestMalformedRequests(t *testing.T) {
 		{"POST", publish, `{"type":1}`, 400, "bad_request", "/type", "invalid type: must be string, got number"},
 		{"POST", "/v1/publish", `{"messages":{}}`, 400, "bad_request", "/messages", "must be list, got object"},
 		{"POST", "/v1/publish", `{"messages":[{"channel":"a"},{"channel":1}]}`, 400, "bad_request", "/messages", "channel must be string, got number"},
-		{"POST", publish, `[]`, 400, "bad_request", "", "must be object, got array"},
+		{"POST", publish, `[]`, 400, "bad_request", "/type", "event type is empty"},
+		{"POST", publish, `[{}]`, 400, "bad_request", "", "must be object, got array"},
+		{"POST", publish, `{"type":"x","from":"ann","info":[1]}`, 400, "bad_request", "/info", "must be an object"},
 		{"POST", publish, `{"type":"x"} {}`, 400, "bad_request", "", "single JSON object"},
 		{"POST", publish, `{"type":"x"`, 400, "bad_request", "", "unexpected EOF"},
 		{"POST", publish, "{\"type\":\"x\",\"payload\":\"\xff\"}", 400, "bad_request", "", "not valid UTF-8"},
@@ -261,6 +263,21 @@ func TestInvalidMessages(t *testing.T) {
 			require.NoError(t, apitest.Check(r, []byte(request.body), w.Code, w.Header(), w.Body.Bytes()))
 			require.Empty(t, b.called, "nothing is published")
 		}
+	}
+}
+
+// PHP has one type for lists and objects, so Laravel's Http::post($url) sends [].
+func TestAnEmptyListCountsAsAnEmptyObject(t *testing.T) {
+	for _, tt := range [][3]string{
+		{"PUT", "/v1/channels/r/memberships/ann", "[]"},
+		{"DELETE", "/v1/channels/r/memberships/ann", "[]"},
+		{"POST", "/v1/members/ann/renew", "[]"},
+		{"POST", "/v1/members/ann/disconnect", " [\n]\n"},
+		{"POST", "/v1/channels/r/publish", `{"type":"m","from":"ann","info":[]}`},
+		{"POST", "/v1/publish", `{"messages":[{"channel":"r","type":"m","info":[]}]}`},
+	} {
+		w := answer(newAPI(&backend{}), httptest.NewRequest(tt[0], tt[1], strings.NewReader(tt[2])))
+		require.Equal(t, http.StatusOK, w.Code, "%v: %s", tt, w.Body)
 	}
 }
 

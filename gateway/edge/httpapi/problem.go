@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A Code identifies a kind of problem. Codes are never removed.

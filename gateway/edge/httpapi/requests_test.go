@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -58,8 +58,8 @@ func (b *backend) Publish(
 	text, results := make([]string, len(messages)), make([]httpapi.Published, len(messages))
 	for i, m := range messages {
 		results[i] = httpapi.Published{Channel: m.Channel, MID: "m1"}
-		text[i] = fmt.Sprintf("%s %s %s from %s except %s and %s", m.Channel, m.Type, m.Payload, m.From, m.ExceptConnection,
-			m.ExceptMember)
+		text[i] = fmt.Sprintf("%s %s %s from %s except %s and %s", m.Channel, m.Type, string(m.Payload), m.From,
+			m.ExceptConnection, m.ExceptMember)
 		if s := m.Signal(); s != nil {
 			text[i] += " signal " + s.Latest
 		}
@@ -94,7 +94,7 @@ func (b *backend) Channels(
 
 func (b *backend) Channel(_ context.Context, name string) (httpapi.Channel, error) {
 	b.note("channel %s", name)
-	return httpapi.Channel{ChannelCount: httpapi.ChannelCount{Name: name}, Typing: []string{}}, b.err
+	return httpapi.Channel{Name: name, Typing: []string{}}, b.err
 }
 
 func (b *backend) Members(_ context.Context, channel, after string, limit int) (httpapi.MemberPage, error) {
@@ -181,7 +181,8 @@ func (b *backend) Inbox(
 	_ context.Context, member string, _ protocol.Cursor, limit int, _ func(string) bool,
 ) (protocol.InboxReply, error) {
 	b.note("inbox of %s, %d", member, limit)
-	entry := protocol.InboxEntry{Channel: "r", Unread: 2, UnixMilli: 7, Data: []byte(`{"title":"Launch"}`), Muted: true}
+	entry := protocol.InboxEntry{Channel: "r", Unread: 2, UnixMilli: 7, Data: []byte(`{"title":"Launch"}`)}
+	entry.State.Muted = true
 	return protocol.InboxReply{Entries: []protocol.InboxEntry{entry}, Unread: new(0)}, b.err
 }
 

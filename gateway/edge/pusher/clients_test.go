@@ -11,10 +11,12 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 func TestClientsAreRefusedForGood(t *testing.T) {
@@ -378,7 +380,7 @@ func TestClientEventsAreLimited(t *testing.T) {
 	p.AwaitClose(int(4009))
 }
 
-func TestSecretIsReloaded(t *testing.T) {
+func TestRequestsAndSubscriptionsEndWithTheirSecret(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for the next check of the file")
 	}
@@ -386,8 +388,20 @@ func TestSecretIsReloaded(t *testing.T) {
 	s := serve(t)
 	status := func() int { return s.api(http.MethodGet, "/apps/1/channels", "").Status }
 	require.Equal(t, http.StatusOK, status())
+	subscriber, user, public, switched := s.connect(), s.connect(), s.connect(), s.connect()
+	subscriber.subscribe("private-a", "")
+	user.signIn(`{"id":"ben"}`)
+	public.subscribe("news", "")
+	next := auth.NewApp(settings.PusherApp{}, func() [][]byte { return [][]byte{[]byte("another secret")} })
 	require.NoError(t, os.WriteFile(s.secret, []byte("another secret"), 0o600))
 	gatewaytest.Eventually(t, func() bool { return status() == http.StatusUnauthorized }, "the old secret is invalid")
+	switched.Say(`{"event":"pusher:subscribe","data":{"channel":"private-a","auth":"%s:%s"}}`,
+		key, next.Sign([]byte(switched.id+":private-a")))
+	switched.expect("subscription_succeeded")
+	subscriber.AwaitClose(4200)
+	user.AwaitClose(4200)
+	public.settle()
+	switched.settle()
 }
 
 // Large presence channels list only some of their members.

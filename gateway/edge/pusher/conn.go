@@ -9,12 +9,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/session"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -26,6 +27,10 @@ type conn struct {
 	session *session.Session
 	// user is the signed-in user, if any.
 	user user
+
+	mu sync.Mutex
+	// signers have signed its subscriptions and sign-ins.
+	signers []auth.Signer
 }
 
 type user struct {
@@ -87,7 +92,9 @@ func (c *conn) join(r request) *protocol.Error {
 		if k.presence {
 			data = presenceData(s, me)
 		}
-		c.session.Send(frame("pusher_internal:subscription_succeeded", r.channel, data, ""))
+		succeeded := frame("pusher_internal:subscription_succeeded", r.channel, data, "")
+		c.session.ChargeAnswer(succeeded)
+		c.session.Send(succeeded)
 		if join.Presence == hub.PresenceCount {
 			c.session.Send(countFrame(r.channel, s.MemberCount))
 		}
@@ -192,7 +199,23 @@ func (c *conn) member(channelData string) (member, *protocol.Error) {
 // verify checks an auth field: the app's key, a colon and the signature of a text.
 func (c *conn) verify(authField, text string) bool {
 	key, signature, _ := strings.Cut(authField, ":")
-	return key == c.app.Key && c.app.Verify(signature, []byte(text))
+	signer, ok := c.app.SignerOf(signature, []byte(text))
+	if !ok || key != c.app.Key {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !slices.Contains(c.signers, signer) {
+		c.signers = append(c.signers, signer)
+	}
+	return true
+}
+
+// IsRevoked implements [session.Receiver].
+func (c *conn) IsRevoked() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.signers, c.app.HasLost)
 }
 
 func (c *conn) publish(r request) {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 

@@ -25,9 +25,9 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
-	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/gateway/base/manifest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 )
 
 const (

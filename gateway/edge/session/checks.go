@@ -8,9 +8,9 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 var _ actions.Waiter = (*Session)(nil)

@@ -429,6 +429,7 @@ func TestACrowdsJoinsWaitInTheirConnections(t *testing.T) {
 		}
 		require.LessOrEqual(t, len(g.set(auth.Join, time.Second)), crowd+clients*maxJoiningInACrowd)
 
+		time.Sleep(10 * time.Millisecond) // the crowd is one member, whose next request would pause
 		g.join(t, "slow")
 		g.set(auth.Join, 0)
 		g.join(t, "fast")

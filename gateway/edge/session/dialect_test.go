@@ -16,10 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 )
 
 // A plain dialect has frames like "event m" and requests like "publish m". Its connections are
@@ -58,6 +58,8 @@ func (plain) Open(s *Session) Receiver {
 }
 
 type plainReceiver struct{ *Session }
+
+func (plainReceiver) IsRevoked() bool { return false }
 
 func (r plainReceiver) Receive(message []byte) protocol.RequestType {
 	verb, event, _ := strings.Cut(string(message), " ")

@@ -4,14 +4,14 @@ import (
 	"context"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/files"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // upload sends the address for a new file's bytes.
 func (s *Session) upload(r *protocol.Request) *protocol.Error {
-	if err := s.client.AdmitQuery(auth.Publish, r.Channel); err != nil {
+	if err := s.client.AllowQuery(auth.Publish, r.Channel); err != nil {
 		return err
 	}
 	id, upload := r.ID, files.Upload{Channel: r.Channel, Member: s.member, Name: r.FileName, Size: r.FileSize}
@@ -28,22 +28,21 @@ func (s *Session) upload(r *protocol.Request) *protocol.Error {
 // file sends the address of a file.
 func (s *Session) file(r *protocol.Request) *protocol.Error {
 	guard := s.client.Guard(r.Channel)
-	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
+	if err := s.client.AllowQuery(auth.History, r.Channel); err != nil {
 		return err
 	}
 	id, query := r.ID, files.Query{
 		Channel: r.Channel, ID: r.FileID, MID: r.MID, Member: s.member, HiddenUntil: s.client.HiddenUntil(r.Channel),
 	}
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		reply, err := s.server.opts.Files.Address(ctx, query)
-		s.server.opts.Actions.Budget().Spend(s.member, actions.CostOfLimit(1))
 		if err == nil {
 			err = guard()
 		}
 		if err != nil {
-			return nil, err
+			return nil, actions.CostOfLimit(1), err
 		}
-		return reply.Frame(id, nowMs()), nil
+		return reply.Frame(id, nowMs()), actions.CostOfLimit(1), nil
 	}
-	return s.budgeted(r, &job{run: run, slow: true, shared: query.Lookup(), aside: &s.fileQueue, bytes: len(query.ID)})
+	return s.budgeted(r, &job{slow: true, shared: query.Lookup(), aside: &s.fileQueue, bytes: len(query.ID)}, read)
 }

@@ -21,14 +21,15 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/overview"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/drain/rebalance"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 )
 
 func eventually(t *testing.T, condition func() bool) {
@@ -469,7 +470,7 @@ func TestEarlyRetriesAreForgiven(t *testing.T) {
 	srv, url := newServer(t, func(o *Options, a *actions.Options) {
 		o.Clock, a.Clock = now.Load, now.Load
 		o.Limits.EarlyRetries = burst
-		a.Limits.MessagesPerConnection = actions.Rate{PerSecond: 1, Burst: 1}
+		a.Limits.MessagesPerConnection = limits.Rate{PerSecond: 1, Burst: 1}
 	})
 	conn, _ := connected(t, srv, url, "ann")
 	require.Contains(t, say(t, conn, `{"type":"join","id":1,"payload":{"channel":"r","presence":"none"}}`), `"reply"`)

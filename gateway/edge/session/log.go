@@ -7,9 +7,9 @@ import (
 	"net/netip"
 
 	"github.com/starling-realtime/starling/gateway/base/clip"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // All messages use the same field names: connection, member, channel, address, reason, code,
@@ -46,6 +46,7 @@ func (s *Session) logError(err *protocol.Error, span *telemetry.Span) {
 	level := slog.LevelDebug
 	switch err.Code {
 	case protocol.CodeForbidden, protocol.CodeRateLimited, protocol.CodeTooManyChannels, protocol.CodeTooLarge,
+		protocol.CodeTooLate,
 		protocol.CodeQuotaExceeded, protocol.CodeUnavailable, protocol.CodeRejected:
 		level = slog.LevelInfo
 	default:

@@ -1,12 +1,13 @@
 package session
 
 import (
+	"math"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // do calls fn while no request of the client is being handled: now, or after the current one.
@@ -123,6 +124,16 @@ func (s *Session) renewIfRevoked() {
 	}
 }
 
+// renewIfKeyEnded asks for a new token if the key of this one is gone. It may have leaked, and then
+// the token may never expire.
+func (s *Session) renewIfKeyEnded() {
+	key := s.key.Load()
+	hasEnded := key != 0 && !s.server.opts.HasKey(key) && s.key.CompareAndSwap(key, 0)
+	if hasEnded || s.receiver != nil && s.receiver.IsRevoked() {
+		s.do(func() { s.askToRenew(math.MaxInt64) }) // whenever it was issued
+	}
+}
+
 // renewWithin is how long clients have for a new token.
 const renewWithin = 10 * time.Second
 
@@ -153,7 +164,7 @@ func (s *Session) renewFirst(r protocol.RequestType) *protocol.Error {
 		return nil
 	}
 	return protocol.Errorf(protocol.CodeUnavailable, "the token must be renewed first: send a new one").
-		WithRetryAfter(shortRetry.Milliseconds())
+		WithRetryAfter(shortRetry.Milliseconds()).Because(protocol.ReasonRenew, protocol.ScopeConnection)
 }
 
 // checkIssued returns an error if a member had to renew its tokens after this one was issued.

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // hears checks the client's next message.
@@ -236,6 +236,7 @@ func TestClientsThatDoNotRenewAreClosed(t *testing.T) {
 type silent struct{}
 
 func (silent) Receive([]byte) protocol.RequestType { return protocol.Ping }
+func (silent) IsRevoked() bool                     { return false }
 
 // All connections of a member hear how far it has read, unless their protocol has no such event.
 func TestReadPositionsAreAnnounced(t *testing.T) {

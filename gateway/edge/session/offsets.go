@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 )

@@ -15,8 +15,8 @@ const (
 	// An origin counts as in use for usedFor. Members can make up origins, so they are limited.
 	usedFor                    = 24 * time.Hour
 	maxOrigins, maxOriginBytes = 64, 300
-	// The latest visit of maxVisitors members counts for visitFor. That is long, because a page with
-	// an earlier client gives up after one refusal.
+	// The latest visit of maxVisitors members counts for visitFor. That is long, because a client may
+	// give up after one refusal.
 	visitFor    = time.Hour
 	maxVisitors = 16
 	// minRefused members must be refused, so that a single one cannot raise an alarm.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // A job is a request's place in the order of answers. It has either a frame, or the rest of the
@@ -30,6 +30,8 @@ type job struct {
 	wait func() *protocol.Error
 	// then is called after run has succeeded, with Session.turn. Optional.
 	then func()
+	// end is called last, also if then is not. It is only called in the queue. Optional.
+	end func()
 	// slow is set if run may wait for the database, or wait must be called. writes is set if it must
 	// run even after the client has gone.
 	slow, writes bool
@@ -184,11 +186,21 @@ func (s *Session) inOrder(r *protocol.Request, j *job) *protocol.Error {
 	if err != nil {
 		return err
 	}
-	s.Send(frame)
+	s.sendResult(frame)
 	if j.then != nil {
 		j.then()
 	}
 	return nil
+}
+
+// sendResult sends the answer that a job has produced, if any. Only these are compressed: events
+// are encoded once for all connections.
+func (s *Session) sendResult(frame []byte) {
+	s.ChargeAnswer(frame)
+	if s.deflates {
+		frame = protocol.Deflate(frame)
+	}
+	s.Send(frame)
 }
 
 func (s *Session) push(j *job) {
@@ -216,9 +228,12 @@ func (s *Session) push(j *job) {
 	s.resize(q, jobBytes+j.bytes)
 }
 
+// A storedRead is like [job.run], but also returns what it has cost, even if it fails.
+type storedRead func(ctx context.Context) (frame []byte, cost int, _ *protocol.Error)
+
 // budgeted is like inOrder for a request that reads stored messages. If the member reads many, the
 // request waits for its turn or is refused. Unless the job names another queue, it uses queryQueue.
-func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
+func (s *Session) budgeted(r *protocol.Request, j *job, run storedRead) *protocol.Error {
 	a, budget := s.server.opts.Actions, s.server.opts.Actions.Budget()
 	read := actions.Read{Reader: s.member}
 	if j.slow {
@@ -226,7 +241,7 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 	}
 	j.slow = j.slow || budget.IsHeavy(s.member)
 	j.aside = cmp.Or(j.aside, &s.queryQueue)
-	run, leave, discards := j.run, func() {}, a.Discards(s.member)
+	leave, discards := func() {}, a.Discards(s.member)
 	j.wait = func() (err *protocol.Error) {
 		leave, err = budget.Wait(s.server.ctx, read, j.queued)
 		switch {
@@ -249,7 +264,8 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		if budget.IsHeavy(s.member) { // or others would wait for its statements in a shared round trip
 			ctx = fair.Heavy(ctx)
 		}
-		frame, err := run(ctx)
+		frame, cost, err := run(ctx)
+		budget.Spend(s.member, cost)
 		return frame, budget.Postpone(err)
 	}
 	return s.inOrder(r, j)
@@ -308,6 +324,9 @@ func (s *Session) work(place *atomic.Pointer[queue]) {
 // timed out. Jobs that were queued by then have already waited for the database, so they get only
 // what is in memory.
 func (s *Session) complete(j *job, timedOut time.Time) time.Time {
+	if j.end != nil {
+		defer j.end()
+	}
 	if !j.writes {
 		s.AwaitOutput()
 	}
@@ -333,7 +352,7 @@ func (s *Session) complete(j *job, timedOut time.Time) time.Time {
 		s.Send(s.failed(err, j.request, j.id, j.channel, j.span))
 		return timedOut
 	}
-	s.Send(frame)
+	s.sendResult(frame)
 	if j.then != nil {
 		s.turn.Lock()
 		if !s.IsClosing() {

@@ -6,14 +6,16 @@ import (
 	"errors"
 	"io"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
 
 	"github.com/gorilla/websocket"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
+	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // read handles the client's frames in order until the connection ends. An idle connection waits
@@ -83,6 +85,7 @@ func (s *Session) readFailed(err error) {
 		s.tooLarge(int64(s.server.opts.Limits.MessageBytes))
 	}
 	s.checkProtocolError(err)
+	s.checkDeflateError(err)
 	s.awaitWaitlist()
 	s.finish()
 	s.server.opts.Exit()
@@ -141,8 +144,12 @@ func (s *Session) message(kind int, reader io.Reader, backToBack bool) (protocol
 	}()
 	limit := int64(s.server.opts.Limits.MessageBytes)
 	body := &messageReader{s: s, from: reader, left: limit + 1}
+	s.incoming = body
 	n, err := buf.ReadFrom(body)
-	isOpen := s.pace(s.useBytes(int(n))) // while it waits, the message counts as unfinished
+	s.incoming = nil
+	// While it waits, the message counts as unfinished.
+	isOpen := s.pace(s.charge(allowance.Sending, int(n)+actions.MessageOverhead)) &&
+		s.pace(s.server.opts.Actions.ReceivingPause(s.member))
 	body.done()
 	if err != nil || body.refused || !isOpen {
 		return "", err
@@ -223,7 +230,7 @@ func (s *Session) execute(r *protocol.Request) (done bool) {
 // or that keep ignoring retryAfterMs.
 func (s *Session) limitAbuse(err *protocol.Error) {
 	s.wasRefused = true
-	if err.Request == protocol.Auth && s.bad.Take(s.server.opts.Clock(), s.server.opts.Limits.BadFrames, 1) > 0 {
+	if err.Request == protocol.Auth && s.hasTooManyBad() {
 		s.server.opts.OnLimit("rateLimits.perConnection.badFrames")
 		s.End(protocol.ClosePolicy, "too many refused tokens; the last error: "+err.Message)
 	}
@@ -231,10 +238,15 @@ func (s *Session) limitAbuse(err *protocol.Error) {
 		return
 	}
 	limit := s.server.opts.Limits.EarlyRetries
-	if s.early.Take(s.server.opts.Clock(), limit, max(1, limit/earlyRetrySeconds)) > 0 {
+	if s.early.Take(s.now(), 1, limits.Rate{PerSecond: max(1, limit/earlyRetrySeconds), Burst: limit}) > 0 {
 		s.server.opts.OnLimit("rateLimits.perConnection.earlyRetries")
 		s.End(protocol.ClosePolicy, "too many requests ignored retryAfterMs; the last error: "+err.Message)
 	}
+}
+
+// hasTooManyBad counts a malformed frame or a refused token.
+func (s *Session) hasTooManyBad() bool {
+	return s.bad.Take(s.now(), 1, limits.Rate{PerSecond: 1, Burst: s.server.opts.Limits.BadFrames}) > 0
 }
 
 // earlyRetrySeconds is how long it takes until a connection has its full burst of early retries
@@ -266,7 +278,7 @@ func (s *Session) BadFrame(err *protocol.Error) {
 	s.server.metrics.badFrames.Inc()
 	s.refuse(err)
 	s.logBadFrame(err)
-	if s.bad.Take(s.server.opts.Clock(), s.server.opts.Limits.BadFrames, 1) > 0 {
+	if s.hasTooManyBad() {
 		s.server.opts.OnLimit("rateLimits.perConnection.badFrames")
 		s.End(protocol.ClosePolicy, "too many malformed frames; the last error: "+err.Message)
 	}
@@ -283,6 +295,8 @@ type messageReader struct {
 	held, counted int64
 	// refused is set when there was no room for the rest of the message.
 	refused bool
+	// hasInflater is set once held includes inflaterBytes.
+	hasInflater bool
 }
 
 // freeBytes is how much of each message does not count as unfinished, so that small messages always
@@ -298,29 +312,15 @@ func (r *messageReader) Read(p []byte) (int, error) {
 	r.left -= int64(n)
 	r.held += int64(n)
 	r.s.markAlive()
-	if r.held > freeBytes && err == nil {
+	if r.held > freeBytes && err == nil && !r.refused {
 		r.count()
 	}
 	return n, err
 }
 
-// unfinishedBytes counts the buffered bytes that belong to incomplete messages.
-type unfinishedBytes struct {
-	mu       sync.Mutex
-	total    int64
-	byMember map[string]int64
-}
-
-// add returns the new number for all members, and that for one.
-func (u *unfinishedBytes) add(member string, n int64) (total, own int64) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.total += n
-	u.byMember[member] += n
-	if u.byMember[member] == 0 {
-		delete(u.byMember, member)
-	}
-	return u.total, u.byMember[member]
+// addUnfinished returns the new number of unfinished bytes for all members, and that for this one.
+func (s *Session) addUnfinished(n int64) (total, own int64) {
+	return s.server.unfinished.Add(n), int64(s.server.allowances.Add(s.member, allowance.Unfinished, int(n)))
 }
 
 // count adds the new bytes to the total of all connections, and closes this one if that is too
@@ -331,7 +331,7 @@ func (r *messageReader) count() {
 		r.s.unfinishedSince.Store(max(1, r.s.server.opts.Clock()))
 	}
 	r.counted += more
-	total, own := r.s.server.unfinished.add(r.s.member, more)
+	total, own := r.s.addUnfinished(more)
 	if total > limit || total > limit/2 && own > max(limit/10, r.counted) {
 		r.refused = true
 		r.s.tooManyUnfinished()
@@ -342,7 +342,7 @@ func (r *messageReader) count() {
 func (r *messageReader) done() {
 	if r.counted > 0 {
 		r.s.unfinishedSince.Store(0)
-		r.s.server.unfinished.add(r.s.member, -r.counted)
+		r.s.addUnfinished(-r.counted)
 		r.counted = 0
 	}
 }

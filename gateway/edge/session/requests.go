@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -19,8 +20,11 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 	if err := s.renewFirst(r.Type); err != nil {
 		return err
 	}
-	switch r.Type {
-	case protocol.Join, protocol.Presence, protocol.History, protocol.Unread, protocol.Ping: // their replies may be large
+	cost := allowance.CostOf(r.Type)
+	if err := s.client.Admit(r, cost); err != nil {
+		return err
+	}
+	if cost.IsLarge {
 		s.AwaitOutput()
 	}
 	switch r.Type {
@@ -131,6 +135,7 @@ func (s *Session) joinAndResume(r *protocol.Request, join actions.Join, begin ti
 			s.endHolding()
 			s.joined(begin, join.Span, reply.NewlyPresent, reply.Partial)
 		},
+		end: joining.End,
 	})
 }
 
@@ -145,16 +150,14 @@ func (s *Session) presence(r *protocol.Request) *protocol.Error {
 	id, channel := r.ID, r.Channel
 	// A snapshot that waited in the queue would be older than the events before it.
 	return s.inOrder(r, &job{run: func(context.Context) ([]byte, *protocol.Error) {
-		frame := protocol.PresenceReplyFrame(id, s.server.opts.Hub.Snapshot(channel), nowMs())
-		s.useBytes(len(frame)) // delays the next requests
-		return frame, nil
+		return protocol.PresenceReplyFrame(id, s.server.opts.Hub.Snapshot(channel), nowMs()), nil
 	}})
 }
 
 // history sends earlier messages of a channel.
 func (s *Session) history(r *protocol.Request) *protocol.Error {
 	a, guard := s.server.opts.Actions, s.client.Guard(r.Channel)
-	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
+	if err := s.client.AllowQuery(auth.History, r.Channel); err != nil {
 		return err
 	}
 	if !a.HasHistory(r.Channel) {
@@ -165,23 +168,23 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 		Deleted: r.Deleted, Selection: r.Selection,
 	}
 	hiddenUntil := s.client.HiddenUntil(r.Channel)
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		page, err := a.PageAfter(ctx, query, hiddenUntil)
 		if err != nil {
-			a.Budget().Spend(s.member, actions.CostOfLimit(query.Limit))
-			return nil, err
+			return nil, actions.CostOfLimit(query.Limit), err
 		}
-		a.Budget().Spend(s.member, actions.CostOfPage(&page.Page))
+		cost := actions.CostOfPage(&page.Page)
 		if err := guard(); err != nil {
-			return nil, err
+			return nil, cost, err
 		}
-		return page.Frame(id, query.Channel, nowMs()), nil
+		page.Reader = s.member
+		return page.Frame(id, query.Channel, nowMs()), cost, nil
 	}
-	return s.budgeted(r, &job{run: run, slow: a.IsKept(r.Channel), shared: query.Key()})
+	return s.budgeted(r, &job{slow: a.IsKept(r.Channel), shared: query.Key()}, read)
 }
 
 func (s *Session) markRead(r *protocol.Request) *protocol.Error {
-	if err := s.client.AdmitRead(r.Channel); err != nil {
+	if err := s.client.Require(auth.History, r.Channel); err != nil {
 		return err
 	}
 	if r.About != "" || r.ClearsMentions {
@@ -209,25 +212,29 @@ func (s *Session) markRead(r *protocol.Request) *protocol.Error {
 }
 
 func (s *Session) unread(r *protocol.Request) *protocol.Error {
-	channels, err := s.client.AdmitUnread(r.Channels)
+	channels, err := s.client.Readable(r.Channels)
 	if err != nil {
 		return err
 	}
-	a, id := s.server.opts.Actions, r.ID
-	j := &job{run: func(ctx context.Context) ([]byte, *protocol.Error) {
+	a, id, wantsFirst := s.server.opts.Actions, r.ID, r.First && len(channels) == 1
+	types, hiddenUntil := r.Types, s.client.HiddenUntil(r.Channels[0])
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		unread, cost, err := a.Unread(ctx, s.member, channels)
-		if err != nil {
-			a.Budget().Spend(s.member, actions.CostOfChannels(len(channels)))
-			return nil, err
+		if err == nil && wantsFirst && unread.Unread[channels[0]] > 0 {
+			unread.First, err = a.FirstUnread(ctx, s.member, channels[0], types, hiddenUntil)
+			cost *= 2
 		}
-		a.Budget().Spend(s.member, cost)
-		return unread.Frame(id, nowMs()), nil
-	}}
+		if err != nil {
+			return nil, actions.CostOfChannels(len(channels)), err
+		}
+		return unread.Frame(id, nowMs()), cost, nil
+	}
+	j := new(job)
 	for _, channel := range channels {
 		j.slow = j.slow || a.IsKept(channel)
 		j.bytes += stringBytes + len(channel)
 	}
-	return s.budgeted(r, j)
+	return s.budgeted(r, j, read)
 }
 
 // stringBytes is the size of a string without its content.
@@ -243,7 +250,7 @@ func (s *Session) snapshotSender(mode hub.PresenceMode) func(hub.Snapshot) {
 			s.describeSnapshot(snapshot)
 		}
 		frame := protocol.SnapshotFrame(snapshot, nowMs())
-		s.useBytes(len(frame)) // delays the next requests
+		s.ChargeAnswer(frame)
 		s.send(frame)
 	}
 }
@@ -292,6 +299,9 @@ func (s *Session) update(r *protocol.Request) *protocol.Error {
 
 func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	begin, span := time.Now(), s.trace("publish")
+	if err := s.client.CheckOrder(r.Channel, r.Follows); err != nil { // first, so that it uses up no rate
+		return err
+	}
 	if err := s.client.AdmitMessage(auth.Publish, r.Channel, len(r.Payload)); err != nil {
 		return err
 	}
@@ -299,6 +309,9 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	m := actions.Message{Channel: r.Channel, Type: r.Event, Payload: bytes.Clone(r.Payload), Span: span}
 	m.Scope.Key, m.Scope.Signal, m.Scope.About = r.Key, r.Signal, r.About
 	if err := s.server.opts.Actions.CheckAbout(r.Channel, &m.Scope); err != nil {
+		return err
+	}
+	if err := s.client.FindFirstAttempt(&m, r.Age); err != nil {
 		return err
 	}
 	if err := s.client.CheckPublish(&m); err != nil {

@@ -4,12 +4,14 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/search"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // Memberships returns the grants that connections hold because of memberships. sessions is called
@@ -98,31 +100,35 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}
-	if err := s.client.AdmitInbox(); err != nil {
-		return err
-	}
 	watcher := s.server.opts.Rooms.Watch(s.member, s, s.client.InboxFilter())
 	id, query := r.ID, rooms.InboxQuery{
-		Channels: r.Channels, After: r.Cursor, Limit: r.Limit, WithTotal: r.Total, WithHidden: r.Hidden != nil && *r.Hidden,
+		Channels: r.Channels, After: r.Cursor, Limit: r.Limit, WithTotal: r.Total, WithHidden: r.WithHidden,
+		Arrived: time.Now(),
 	}
-	j := &job{slow: true, bytes: len(r.Cursor.Name), run: func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		reply, cost, err := watcher.Read(ctx, query)
-		if s.server.opts.Actions.Budget().Spend(s.member, cost); err != nil {
-			return nil, err
+		if err != nil {
+			return nil, cost, err
 		}
-		return reply.Frame(id, nowMs()), nil
-	}}
-	j.aside = &s.queryQueue
+		reply.Reader = s.member
+		return reply.Frame(id, nowMs()), cost, nil
+	}
+	j := &job{slow: true, bytes: len(r.Cursor.Name), aside: &s.queryQueue}
 	if r.Total { // a total is slow while many members request theirs
 		j.aside = &s.sideQueue
 	}
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}
-	if r.Channels != nil && len(r.Channels) == 0 { // without entries, it needs no turn among heavy readers
+	if !allowance.CostOf(r.Type).Reads(r) {
+		j.run = func(ctx context.Context) ([]byte, *protocol.Error) {
+			frame, cost, err := read(ctx)
+			s.server.opts.Actions.Budget().Spend(s.member, cost)
+			return frame, err
+		}
 		return s.inOrder(r, j)
 	}
-	return s.budgeted(r, j)
+	return s.budgeted(r, j, read)
 }
 
 // mentions sends the messages that name the member.
@@ -130,39 +136,31 @@ func (s *Session) mentions(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}
-	if err := s.client.AdmitInbox(); err != nil {
-		return err
-	}
 	id, after, limit, may := r.ID, r.Cursor, r.Limit, s.client.InboxFilter()
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		reply, cost, err := s.server.opts.Rooms.Mentions(ctx, s.member, after, limit, may)
-		s.server.opts.Actions.Budget().Spend(s.member, cost)
 		if err != nil {
-			return nil, err
+			return nil, cost, err
 		}
-		return reply.Frame(id, nowMs()), nil
+		return reply.Frame(id, nowMs()), cost, nil
 	}
-	return s.budgeted(r, &job{run: run, slow: true, bytes: len(after.Name)})
+	return s.budgeted(r, &job{slow: true, bytes: len(after.Name)}, read)
 }
 
 // search sends the messages of the member's rooms that match a query.
 func (s *Session) search(r *protocol.Request) *protocol.Error {
-	if err := s.client.AdmitInbox(); err != nil {
-		return err
-	}
 	id, query := r.ID, search.Query{
 		Member: s.member, Text: r.Query, Channel: r.Channel, After: r.Cursor, Limit: r.Limit, May: s.client.InboxFilter(),
 	}
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		reply, cost, err := s.server.opts.Search.Find(ctx, query)
-		s.server.opts.Actions.Budget().Spend(s.member, cost)
 		if err != nil {
-			return nil, err
+			return nil, cost, err
 		}
-		return reply.Frame(id, nowMs()), nil
+		return reply.Frame(id, nowMs()), cost, nil
 	}
 	bytes := len(r.Query) + len(r.Cursor.Name)
-	return s.budgeted(r, &job{run: run, slow: true, aside: &s.sideQueue, bytes: bytes})
+	return s.budgeted(r, &job{slow: true, aside: &s.sideQueue, bytes: bytes}, read)
 }
 
 // readMentions marks a thread as read, or all mentions in a channel.
@@ -182,17 +180,14 @@ func (s *Session) readMentions(r *protocol.Request) *protocol.Error {
 	return s.inOrder(r, &job{run: run, slow: true, writes: true, bytes: len(about)})
 }
 
-// setPreferences mutes or hides one of the member's rooms.
+// setPreferences changes the member's state in a room.
 func (s *Session) setPreferences(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}
-	if err := s.client.AdmitInbox(); err != nil {
-		return err
-	}
-	id, channel, muted, hidden := r.ID, r.Channel, r.Muted, r.Hidden
+	id, channel, change := r.ID, r.Channel, r.State
 	return s.inOrder(r, &job{slow: true, writes: true, run: func(ctx context.Context) ([]byte, *protocol.Error) {
-		if err := s.server.opts.Rooms.SetPreferences(ctx, channel, s.member, muted, hidden); err != nil || id == "" {
+		if err := s.server.opts.Rooms.SetState(ctx, channel, s.member, change); err != nil || id == "" {
 			return nil, err
 		}
 		return protocol.EmptyReplyFrame(id, nowMs()), nil
@@ -204,17 +199,17 @@ func (s *Session) memberships(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}
-	if err := s.client.AdmitQuery(auth.Presence, r.Channel); err != nil {
+	if err := s.client.AllowQuery(auth.Presence, r.Channel); err != nil {
 		return err
 	}
 	id, query := r.ID, rooms.ListQuery{Channel: r.Channel, After: r.Cursor.Name, Limit: r.Limit}
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	read := func(ctx context.Context) ([]byte, int, *protocol.Error) {
 		list, last, err := s.server.opts.Rooms.List(ctx, query)
-		if s.server.opts.Actions.Budget().Spend(s.member, actions.CostOfLimit(len(list))); err != nil {
-			return nil, err
+		if err != nil {
+			return nil, 0, err
 		}
 		reply := protocol.MembershipsReply{Memberships: list, Next: protocol.Cursor{Name: last}.String()}
-		return reply.Frame(id, nowMs()), nil
+		return reply.Frame(id, nowMs()), actions.CostOfLimit(len(list)), nil
 	}
-	return s.budgeted(r, &job{run: run, slow: true, shared: query, bytes: len(query.After)})
+	return s.budgeted(r, &job{slow: true, shared: query, bytes: len(query.After)}, read)
 }

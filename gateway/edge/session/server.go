@@ -21,14 +21,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/overview"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -65,6 +66,8 @@ type Options struct {
 	// ValidFrom returns the time from which on a member's tokens must have been issued, in Unix
 	// milliseconds, or 0.
 	ValidFrom func(member string) int64
+	// HasKey reports whether an [auth.Identity.Key] is still valid. It is not called for zero.
+	HasKey func(key uint64) bool
 	// Ready reports whether the gateway has finished starting.
 	Ready func() bool
 	// Clock returns the milliseconds since the gateway started.
@@ -97,8 +100,6 @@ type Limits struct {
 	BadFrames, EarlyRetries int
 	// AcceptPerSecond is the maximum number of new connections per second.
 	AcceptPerSecond int
-	// JoinsPerSecond is that of all connections together. It also sets each member's rate of requests.
-	JoinsPerSecond int
 }
 
 // CloseTimeout is how long a closing connection may take to read its last frames and close its
@@ -117,9 +118,11 @@ type Server struct {
 	webSocket  webSocketWire
 	sessions   sessionSet
 	members    memberSessions
+	allowances *allowance.Members
 	pages      Pages
 	buffers    sync.Pool // *bytes.Buffer for the messages being handled
-	unfinished unfinishedBytes
+	// unfinished counts the buffered bytes that belong to incomplete messages.
+	unfinished atomic.Int64
 	// running counts the running requests of all waitlists.
 	running atomic.Int64
 	// closeNotices counts the refused clients that are being told why over a short-lived
@@ -135,7 +138,7 @@ func New(ctx context.Context, opts Options) *Server {
 	srv := &Server{
 		ctx: ctx, opts: opts, metrics: newMetrics(opts.Registerer), webSocket: webSocketWire{protocol.PingFrame(nil)},
 		buffers:    sync.Pool{New: func() any { return new(bytes.Buffer) }},
-		unfinished: unfinishedBytes{byMember: make(map[string]int64)},
+		allowances: opts.Actions.Allowances(),
 		closeNoticeRate: rate.NewLimiter(rate.Limit(opts.Limits.AcceptPerSecond)/closeNoticeShare,
 			max(1, opts.Limits.AcceptPerSecond/closeNoticeShare)),
 	}
@@ -168,7 +171,9 @@ func (srv *Server) MemberSessions(member string) []*Session { return srv.members
 func (srv *Server) NotifyRead(member, channel, mid string) {
 	for _, s := range srv.members.of(member) {
 		if s.receiver == nil { // other protocols have no such event
-			s.send(protocol.ReadFrame(channel, mid, nowMs()))
+			frame := protocol.ReadFrame(channel, mid, nowMs())
+			s.ChargeAnswer(frame)
+			s.send(frame)
 		}
 	}
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/latest"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -49,6 +49,8 @@ type Session struct {
 	since int64
 	// expires is when the credentials expire, in Unix milliseconds, or 0 for never.
 	expires atomic.Int64
+	// key has signed the token. It is 0 without one, and while the client must replace it.
+	key atomic.Uint64
 
 	// heard is when the last data arrived, and pinged when the last ping was sent, by the gateway's
 	// clock. pinged belongs to the sweep.
@@ -78,15 +80,18 @@ type Session struct {
 	// shortOffsets is set if the client has asked for them, and unordered if it accepts answers in any
 	// order.
 	shortOffsets, unordered bool
+	// deflates is set if the client has agreed to permessage-deflate.
+	deflates bool
 	// newer and older link the member's sessions: see memberSessions.
 	newer, older *Session
-	// share is set when the session is first linked, and stays the same after [Session.SetMember].
-	share *share
 
 	// The read goroutine owns the remaining fields up to mu.
 	client actions.Client
 	bad    limits.Bucket // malformed frames
 	early  limits.Bucket // rate-limited requests that ignored retryAfterMs
+	quiet  limits.Bucket // see paceRead
+	// incoming is the message that is being read, or nil.
+	incoming *messageReader
 	// span belongs to the current request, if it is traced. traced counts the requests in the
 	// handshake's trace.
 	span   *telemetry.Span
@@ -140,7 +145,7 @@ func (srv *Server) accept(
 	if _, ok := wire.(Dialect); ok {
 		opts.SlowFrame = wire.CloseNotice(protocol.CloseTooSlow, TooSlow)
 	}
-	conn, socket, err := srv.upgrade(w, r, opts, s.paceRead)
+	conn, socket, err := srv.upgrade(w, r, opts, s)
 	if err != nil {
 		srv.opts.Logger.Debug("handshake failed", "address", text(held.Addr()), "error", err)
 		return
@@ -166,6 +171,7 @@ func (srv *Server) newSession(r *http.Request, identity auth.Identity, addr neti
 		clientSession: strings.Clone(r.URL.Query().Get("session")),
 	}
 	s.issued = identity.Issued.UnixMilli()
+	s.key.Store(identity.Key)
 	if _, ok := w.(Dialect); ok {
 		s.id, s.clientSession, s.issued = s.member, "", s.since
 	}
@@ -248,6 +254,9 @@ func (s *Session) Deliver(e *hub.Event) error {
 	}
 	if s.stream != nil && s.stream.offsets != nil {
 		return s.stream.offsets.deliver(e)
+	}
+	if protocol.IsOwn(e, s.member) && s.stream == nil && s.receiver == nil {
+		return s.socket.Enqueue(protocol.OwnEventFrame(e))
 	}
 	return s.socket.Enqueue(s.wire.Event(e))
 }
@@ -382,7 +391,8 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 		return renewRefused(protocol.CodeUnavailable, "cannot check credentials right now: try again later")
 	}
 	if identity.MemberID != s.member {
-		return renewRefused(protocol.CodeForbidden, "the token belongs to another member: open a new connection for it")
+		return renewRefused(protocol.CodeForbidden, "the token belongs to another member: open a new connection for it").
+			Because(protocol.ReasonOtherMember, protocol.ScopeConnection) // clients of ed88f1f2 look for "another member"
 	}
 	if said, ok := errors.AsType[*auth.Error](s.server.checkIssued(&identity)); ok {
 		return renewRefused(protocol.ErrorCode(said.Code), said.Message)
@@ -402,6 +412,7 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 		expires = identity.Expires.UnixMilli()
 	}
 	s.expires.Store(expires)
+	s.key.Store(identity.Key)
 	for _, lost := range s.client.Permit(may, identity.Info) {
 		s.refuse(lost)
 	}

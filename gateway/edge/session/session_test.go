@@ -29,15 +29,15 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 )
 
 // patience is the timeout of every wait. Only failing tests reach it.
@@ -87,7 +87,6 @@ func newOffline(t *testing.T, change func(*Options, *actions.Options)) (srv *Ser
 		Limits: Limits{
 			Channels: enough, MessageBytes: 64 << 10, SendQueueBytes: 1 << 20, UnfinishedBytes: 1 << 20,
 			BadFrames: enough, EarlyRetries: enough, AcceptPerSecond: enough,
-			JoinsPerSecond: 100 * enough, // some tests are a crowd of one member
 		},
 		Auth: auth.Anonymous{}, Origins: origins, Hub: h, Pool: pool,
 		Slots: limits.NewSlots(limits.SlotOptions{Connections: enough, PerMember: enough}),
@@ -112,7 +111,7 @@ func newOffline(t *testing.T, change func(*Options, *actions.Options)) (srv *Ser
 		OnLimit: func(string) {},
 		Limits: actions.Limits{
 			ChannelsPerConnection: enough, MemberChannels: enough, JoinsPerConnection: enough,
-			JoinsPerSecond: 10 * enough, // some tests are a crowd of one member
+			JoinsPerSecond: 100 * enough, // some tests are a crowd of one member
 		},
 	}
 	if change != nil {
@@ -251,10 +250,7 @@ func TestAnyDataKeepsAConnectionOpen(t *testing.T) {
 	}
 }
 
-func unfinishedOf(srv *Server) int64 {
-	total, _ := srv.unfinished.add("", 0)
-	return total
-}
+func unfinishedOf(srv *Server) int64 { return srv.unfinished.Load() }
 
 func TestOneMemberLeavesRoomForTheLongMessagesOfOthers(t *testing.T) {
 	const long = 60 << 10

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // setShards is the number of locks that the sessions are spread over, so that a sweep blocks few of
@@ -103,13 +103,6 @@ func (m *memberSessions) add(s *Session) {
 	if s.older = shard.members[s.Member()]; s.older != nil {
 		s.older.newer = s
 	}
-	switch {
-	case s.share != nil:
-	case s.older != nil:
-		s.share = s.older.share
-	default:
-		s.share = new(share)
-	}
 	shard.members[s.Member()] = s
 }
 
@@ -179,6 +172,7 @@ func (s *Session) check(now, wall int64) {
 		return
 	}
 	s.refreshIfDue(now)
+	s.renewIfKeyEnded()
 	expires := s.expires.Load()
 	heartbeat := s.server.opts.Heartbeat.Milliseconds()
 	switch {

@@ -16,11 +16,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -126,12 +126,16 @@ func (s *Session) admitJoins(query streamQuery) (refused *refusal) {
 	}
 }
 
-// limitJoins applies the limits for data and the gateway's rate to all channels of a stream.
+// limitJoins applies the limits for data, the member's allowance and the gateway's rate to all
+// channels of a stream.
 func (s *Session) limitJoins(query streamQuery) *refusal {
 	for _, c := range query.channels {
 		if err := s.client.CheckData(c.data); err != nil {
 			return badStreamRequest(http.StatusBadRequest, err.Code, err.Message)
 		}
+	}
+	if err := s.client.AdmitReplay(query.limit); err != nil {
+		return unavailableUntil("busy", err.Message, time.Duration(err.RetryAfterMs)*time.Millisecond)
 	}
 	for range query.channels {
 		if s.server.opts.Actions.TakeJoins(s.member, 1) > 0 {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
-	"github.com/starling-realtime/starling/test/otlp"
+	"github.com/starling-realtime/starling/internal/otlp"
 )
 
 // The handshake's trace has the first requests of a connection, which may live for days. Later ones

@@ -15,9 +15,10 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
+	"github.com/starling-realtime/starling/gateway/chat/allowance"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -30,12 +31,13 @@ const (
 
 func (srv *Server) newUpgrader() websocket.Upgrader {
 	return websocket.Upgrader{
-		HandshakeTimeout: srv.opts.HandshakeTimeout,
-		ReadBufferSize:   readBufferBytes,
-		WriteBufferSize:  writeBufferBytes,
-		WriteBufferPool:  &sync.Pool{},
-		Subprotocols:     []string{protocol.Version},
-		CheckOrigin:      func(*http.Request) bool { return true }, // identify checks it and says why it refuses
+		HandshakeTimeout:  srv.opts.HandshakeTimeout,
+		ReadBufferSize:    readBufferBytes,
+		WriteBufferSize:   writeBufferBytes,
+		WriteBufferPool:   &sync.Pool{},
+		EnableCompression: true, // see negotiateDeflate
+		Subprotocols:      []string{protocol.Version},
+		CheckOrigin:       func(*http.Request) bool { return true }, // identify checks it and says why it refuses
 		Error: func(w http.ResponseWriter, r *http.Request, status int, reason error) {
 			srv.noteRefused(r, transportWebSocket, &refusal{status: status, message: reason.Error(), label: "handshake"})
 			http.Error(w, reason.Error(), status)
@@ -98,7 +100,7 @@ func (srv *Server) admit(r *http.Request, w Wire) (identity auth.Identity, held 
 	if held, refused = srv.takeSlot(addr, identity.MemberID); refused != nil {
 		return identity, held, refused
 	}
-	if srv.opts.Queue.IsOverShare(identity.MemberID, time.Now()) {
+	if srv.opts.Queue.IsHalfFull(time.Now()) && srv.allowances.Take(identity.MemberID, allowance.Connections, 1) > 0 {
 		return identity, held, srv.tooMany("capacity.acceptPerSecond", "member",
 			"this member opens connections faster than its share of spec.capacity.acceptPerSecond allows", time.Second)
 	}
@@ -170,10 +172,12 @@ func (srv *Server) identify(r *http.Request) (auth.Identity, *refusal) {
 }
 
 // upgrade completes the handshake and hands the connection's write side to the pool. If it fails,
-// it has already answered the client. onRead is that of [fanout.GuardedConn].
+// it has already answered the client. s is nil if the connection will not be read.
 func (srv *Server) upgrade(
-	w http.ResponseWriter, r *http.Request, opts fanout.SocketOptions, onRead func(n int),
+	w http.ResponseWriter, r *http.Request, opts fanout.SocketOptions, s *Session,
 ) (*websocket.Conn, *fanout.Socket, error) {
+	hasRoom := srv.opts.Limits.UnfinishedBytes >= minForInflaters
+	deflates := negotiateDeflate(r, hasRoom && s != nil && s.wire == Wire(&srv.webSocket))
 	w, guarded := fanout.GuardHijack(limits.Hijacker{ResponseWriter: w})
 	conn, err := srv.upgrader.Upgrade(w, r, nil)
 	if err != nil {
@@ -186,7 +190,12 @@ func (srv *Server) upgrade(
 		return nil, nil, err
 	}
 	guard.Bind(socket)
-	guard.OnRead = onRead
+	if s != nil {
+		guard.OnRead, s.deflates = s.paceRead, deflates
+	}
+	if deflates {
+		guard.BeforeRead = s.beforeRead
+	}
 	return conn, socket, nil
 }
 

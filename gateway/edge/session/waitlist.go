@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // maxRunning limits the requests of a connection that wait for their checks at the same time.

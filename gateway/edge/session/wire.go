@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -46,6 +46,9 @@ type Receiver interface {
 	// Receive handles a text message, which is only valid during the call. It returns the
 	// corresponding request of starling.v1, or "" if the message is invalid.
 	Receive(message []byte) protocol.RequestType
+	// IsRevoked reports whether a secret that has authorized the client is gone. Unlike Receive, it
+	// can be called at any time.
+	IsRevoked() bool
 }
 
 // RefusedError says why a [Dialect] refuses a connection.

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // Kernels and proxies buffer up to about maxBuffered bytes of a response, and only ask for more

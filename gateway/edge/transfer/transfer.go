@@ -11,6 +11,7 @@ import (
 	"mime"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,10 +21,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/limits"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/internal/meter"
 )
 
@@ -169,7 +170,7 @@ func (h *Handler) download(ctx context.Context, t *transfer, r *http.Request, ti
 		}
 	}
 	header.Set("Content-Type", contentType)
-	header.Set("Content-Disposition", mime.FormatMediaType(disposition, map[string]string{"filename": file.Name}))
+	header.Set("Content-Disposition", withName(disposition, file.Name))
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Content-Security-Policy", policy)
 	header.Set("Cross-Origin-Resource-Policy", "cross-origin")
@@ -185,6 +186,15 @@ func (h *Handler) download(ctx context.Context, t *transfer, r *http.Request, ti
 	defer content.Close()
 	http.ServeContent(t, r, "", time.Time{}, content)
 	return content.Err
+}
+
+// withName adds a file's name to a disposition. In the plain parameter, browsers would decode what
+// looks like "%20" or an e-mail's "=?…?=", but programs such as curl know no other.
+func withName(disposition, name string) string {
+	if !strings.ContainsAny(name, "%?") {
+		return mime.FormatMediaType(disposition, map[string]string{"filename": name})
+	}
+	return disposition + "; filename*=utf-8''" + strings.ReplaceAll(url.QueryEscape(name), "+", "%20")
 }
 
 // policy lets a browser show a picture or play a video in a tab of its own, and run no script.

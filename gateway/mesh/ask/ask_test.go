@@ -43,7 +43,7 @@ func TestBodiesAreJSONOrEmpty(t *testing.T) {
 	ask.Hear(news, p.Handlers, func(n int) { heard = n })
 	isOpen.Answer(p.Handlers, func(ask.None) bool { return true })
 
-	require.Equal(t, ask.Result[int]{Reply: ask.Reply{Node: "gw-1", Body: []byte("3")}, Answer: 3}, one(t, p, length, "abc"))
+	require.Equal(t, ask.Result[int]{Node: "gw-1", Body: []byte("3"), Answer: 3}, one(t, p, length, "abc"))
 	require.Equal(t, `"abc"`, p.question)
 	require.Equal(t, ask.Reply{Node: "gw-1"}, one(t, p, news, 7).Reply)
 	require.Equal(t, 7, heard)

@@ -96,9 +96,8 @@ func (r *Keyring) ClientConfig(expect hub.Boot) *tls.Config {
 	for _, id := range r.IDs() {
 		c.NextProtos = append(c.NextProtos, protocolPrefix+id)
 	}
-	// This skips only the standard verification, which needs a host name. VerifyConnection replaces
-	// it.
-	c.InsecureSkipVerify = true
+	// This skips only the standard verification, which needs a host name.
+	c.InsecureSkipVerify = true //nolint:gosec // VerifyConnection replaces it
 	c.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		set := r.current()
 		for _, subject := range request.AcceptableCAs {

@@ -31,17 +31,6 @@ type Self struct {
 	Versions VersionRange
 	// Features has one bit for each optional feature. Links use the features that both sides have.
 	Features uint64
-	// IsTooOld, if set, refuses peers by the features that both have. It is not sent.
-	IsTooOld func(features uint64) bool
-}
-
-// tooOld explains why a peer that lacks required features is refused, or returns "" if it has them.
-func (s *Self) tooOld(peer *Self) string {
-	if s.IsTooOld == nil || !s.IsTooOld(peer.Features&s.Features) {
-		return ""
-	}
-	return fmt.Sprintf("gateway %q (release %q) is too old for a cluster with release %q: "+
-		"upgrade one release at a time, or stop all old gateways first", peer.Node, peer.AppVersion, s.AppVersion)
 }
 
 // complete checks the fields and fills in the versions.

@@ -34,7 +34,7 @@ func dialPlain(t *testing.T, n *node) net.Conn {
 
 func goodHello() *hello {
 	return &hello{
-		Self:     Self{Versions: SupportedVersions(), Cluster: "test", Boot: bootA, Node: "raw"},
+		Versions: SupportedVersions(), Cluster: "test", Boot: bootA, Node: "raw",
 		receiver: bootB, instance: 1, attempt: 1, stream: 7, first: 1, next: 1, fresh: true,
 	}
 }
@@ -126,7 +126,7 @@ func fakePeer(t *testing.T, serve func(conn *tls.Conn, h *hello)) *node {
 
 // answerAs returns the reply of boot B, with a change.
 func answerAs(change func(*reply)) []byte {
-	r := &reply{Self: Self{Boot: bootB, Versions: SupportedVersions()}, version: 1}
+	r := &reply{Boot: bootB, Versions: SupportedVersions(), version: 1}
 	change(r)
 	return r.encode()
 }

@@ -22,13 +22,13 @@ const (
 	// cluster.
 	ReasonBadKey Reason = "bad_key"
 	// ReasonNotAccepted means that the peer did not accept this side's certificate: it has other keys
-	// or belongs to another cluster. Earlier releases also cause it instead of ReasonWrongBoot.
+	// or belongs to another cluster.
 	ReasonNotAccepted Reason = "not_accepted"
 	// ReasonWrongCluster means that the peer belongs to another cluster with the same key.
 	ReasonWrongCluster Reason = "wrong_cluster"
 	// ReasonWrongBoot means that the peer wants to reach a boot that used to have this address.
 	ReasonWrongBoot Reason = "wrong_boot"
-	// ReasonVersion means that there is no common protocol version, or that the peer is too old.
+	// ReasonVersion means that there is no common protocol version.
 	ReasonVersion Reason = "version"
 	// ReasonBadHello means that the hello is malformed.
 	ReasonBadHello Reason = "bad_hello"
@@ -188,9 +188,6 @@ func (r *Receiver) check(h *hello, state tls.ConnectionState) (version uint16, e
 	}
 	if h.receiver != self.Boot {
 		return 0, refusalf(ReasonWrongBoot, codeWrongBoot, "peer wants to reach boot %s, this is %s", h.receiver, self.Boot)
-	}
-	if why := self.tooOld(&h.Self); why != "" {
-		return 0, refusalf(ReasonVersion, codeVersion, "%s", why)
 	}
 	return version, nil
 }

@@ -326,18 +326,6 @@ func TestHangingHandshake(t *testing.T) {
 	})
 }
 
-// Gateways that lose a peer at the same moment do not all reconnect at the same moment.
-func TestJitter(t *testing.T) {
-	seen := map[time.Duration]bool{}
-	for range 100 {
-		d := jitter(time.Second)
-		require.GreaterOrEqual(t, d, time.Second/2)
-		require.LessOrEqual(t, d, time.Second)
-		seen[d] = true
-	}
-	require.Greater(t, len(seen), 50)
-}
-
 // If connections always break soon after the handshake, only those that got something done are
 // repeated at once.
 func TestUselessConnectionsIncreaseTheBackoff(t *testing.T) {

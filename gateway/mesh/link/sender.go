@@ -4,12 +4,12 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"math/rand/v2"
 	"net"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 )
 
@@ -116,14 +116,13 @@ func (s *Sender) Close() {
 // run connects, and reconnects after each failure, until the sender is stopped.
 func (s *Sender) run() {
 	var down outage
-	wait := s.cfg.Timing.BackoffMin
-	for s.ctx.Err() == nil {
+	for failures := 1; s.ctx.Err() == nil; failures++ {
 		conn, err := s.connect()
 		linked := err == nil
 		if linked {
 			var useful bool
 			if useful, err = conn.serve(); useful {
-				wait = s.cfg.Timing.BackoffMin
+				failures = 1
 			}
 			down = outage{}
 		}
@@ -131,16 +130,9 @@ func (s *Sender) run() {
 		if errors.Is(err, errUnknownStream) {
 			s.reset(err.Error())
 		}
-		select {
-		case <-time.After(jitter(wait)):
-		case <-s.ctx.Done():
-		}
-		wait = min(2*wait, s.cfg.Timing.BackoffMax)
+		sleep.For(s.ctx, sleep.Jitter(sleep.Backoff(s.cfg.Timing.BackoffMin, s.cfg.Timing.BackoffMax, failures)))
 	}
 }
-
-// jitter returns a random duration from d/2 to d, so that peers do not all reconnect at once.
-func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d/2+1) }
 
 // An outage lasts until the sender is linked again. It notes what has been reported already.
 type outage struct {

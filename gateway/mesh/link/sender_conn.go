@@ -146,9 +146,6 @@ func (r *reply) check(h *hello) error {
 	case r.version < h.Versions.Min || r.version > h.Versions.Max:
 		return &refusedError{codeVersion, fmt.Sprintf("it chose link version %d, must be %s", r.version, h.Versions)}
 	}
-	if why := h.tooOld(&r.Self); why != "" {
-		return &refusedError{codeVersion, why}
-	}
 	return nil
 }
 

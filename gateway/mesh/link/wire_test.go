@@ -20,9 +20,7 @@ import (
 // The encodings must not change, because other releases have to understand them.
 func TestHelloOnTheWire(t *testing.T) {
 	h := &hello{
-		Self: Self{
-			Versions: VersionRange{1, 2}, Features: 3, Cluster: "c", Boot: 4, Node: "n", Advertise: "a", AppVersion: "v",
-		},
+		Versions: VersionRange{1, 2}, Features: 3, Cluster: "c", Boot: 4, Node: "n", Advertise: "a", AppVersion: "v",
 		receiver: 5,
 		stream:   6, first: 7, next: 8, published: true, instance: 9, attempt: 10,
 	}
@@ -45,7 +43,7 @@ func TestHelloOnTheWire(t *testing.T) {
 func TestReplyOnTheWire(t *testing.T) {
 	r := &reply{
 		code: codeBusy, text: "no", version: 2, resumed: true, applied: 6,
-		Self: Self{Versions: VersionRange{1, 2}, Features: 5, Boot: 4, Node: "n", Advertise: "a", AppVersion: "v"},
+		Versions: VersionRange{1, 2}, Features: 5, Boot: 4, Node: "n", Advertise: "a", AppVersion: "v",
 	}
 	want := "SLR1" + "\x00\x00\x00\x52" +
 		"\x00\x01\x00\x02\x00\x07" + "\x00\x02\x00\x02no" +
@@ -77,11 +75,9 @@ func TestHelloRoundTrip(t *testing.T) {
 		u64 := rapid.Uint64()
 		low := rapid.Uint16Min(1).Draw(t, "min")
 		h := &hello{
-			Self: Self{
-				Versions: VersionRange{low, rapid.Uint16Min(low).Draw(t, "max")}, Features: u64.Draw(t, "features"),
-				Cluster: drawText(t, "cluster"), Boot: hub.Boot(u64.Draw(t, "boot")), Node: drawText(t, "node"),
-				Advertise: drawText(t, "advertise"), AppVersion: drawText(t, "version"),
-			},
+			Versions: VersionRange{low, rapid.Uint16Min(low).Draw(t, "max")}, Features: u64.Draw(t, "features"),
+			Cluster: drawText(t, "cluster"), Boot: hub.Boot(u64.Draw(t, "boot")), Node: drawText(t, "node"),
+			Advertise: drawText(t, "advertise"), AppVersion: drawText(t, "version"),
 			receiver: hub.Boot(u64.Draw(t, "receiver")),
 			stream:   u64.Draw(t, "stream"), first: u64.Draw(t, "first"), next: u64.Draw(t, "next"),
 			fresh: rapid.Bool().Draw(t, "fresh"), published: rapid.Bool().Draw(t, "published"),
@@ -108,11 +104,9 @@ func TestReplyRoundTrip(t *testing.T) {
 		u64 := rapid.Uint64()
 		p := &reply{
 			code: code(rapid.Uint16().Draw(t, "code")), text: rapid.StringN(0, 300, maxReplyText).Draw(t, "text"),
-			Self: Self{
-				Versions: VersionRange{rapid.Uint16().Draw(t, "min"), rapid.Uint16().Draw(t, "max")},
-				Features: u64.Draw(t, "features"), Boot: hub.Boot(u64.Draw(t, "boot")), Node: drawText(t, "node"),
-				Advertise: drawText(t, "advertise"), AppVersion: drawText(t, "app version"),
-			},
+			Versions: VersionRange{rapid.Uint16().Draw(t, "min"), rapid.Uint16().Draw(t, "max")},
+			Features: u64.Draw(t, "features"), Boot: hub.Boot(u64.Draw(t, "boot")), Node: drawText(t, "node"),
+			Advertise: drawText(t, "advertise"), AppVersion: drawText(t, "app version"),
 			version: rapid.Uint16().Draw(t, "version"),
 			resumed: rapid.Bool().Draw(t, "resumed"), applied: u64.Draw(t, "applied"),
 		}
@@ -242,7 +236,7 @@ func TestMessageLimits(t *testing.T) {
 
 func FuzzParseHello(f *testing.F) {
 	f.Add(goodHello().encode()[8:])
-	f.Add((&hello{Self: Self{Versions: SupportedVersions()}}).encode()[8:])
+	f.Add((&hello{Versions: SupportedVersions()}).encode()[8:])
 	f.Fuzz(func(t *testing.T, b []byte) {
 		h, err := parseHello(b)
 		if err != nil {
@@ -260,7 +254,7 @@ func FuzzParseHello(f *testing.F) {
 }
 
 func FuzzParseReply(f *testing.F) {
-	f.Add((&reply{text: "no", Self: Self{Boot: 1}}).encode()[8:])
+	f.Add((&reply{text: "no", Boot: 1}).encode()[8:])
 	f.Fuzz(func(t *testing.T, b []byte) {
 		p, err := parseReply(b)
 		if err != nil {

@@ -54,7 +54,7 @@ func newPair(t *testing.T, answers ask.Handlers) *pair {
 		Logger: slog.New(slog.DiscardHandler),
 	})
 	g := roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, 7, "b", time.Now())
-	g.LinkedOut(wire.FeatureAsk)
+	g.LinkedOut(0)
 	p.peer = p.Add(g, p.sent)
 	p.peer.SetBudget(1<<20, 1<<20)
 	return p
@@ -335,7 +335,7 @@ func TestUnansweredQuestions(t *testing.T) {
 		want := []ask.Reply{{Boot: 99, Err: ask.ErrUnreachable}, {Node: "b", Boot: 7, Err: context.DeadlineExceeded}}
 		for boot := range hub.Boot(20) {
 			other, _ := p.add(200 - boot)
-			other.gateway.LinkedOut(wire.FeatureAsk)
+			other.gateway.LinkedOut(0)
 			boots = append(boots, 200-boot)
 			want = slices.Insert(want, 1, ask.Reply{Boot: 200 - boot, Err: context.DeadlineExceeded})
 		}
@@ -369,7 +369,7 @@ func TestResetLosesQuestions(t *testing.T) {
 		p.AwaitRoom(t.Context())
 		require.False(t, p.peer.PublishedBefore())
 		other, sent := p.add(8)
-		other.gateway.LinkedOut(wire.FeatureAsk)
+		other.gateway.LinkedOut(0)
 		hadGaps := true
 		go func() {
 			synctest.Wait()

@@ -7,10 +7,10 @@ import (
 	"fmt"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // Apply applies a frame of the messages lane.

@@ -121,7 +121,7 @@ func TestBadBuckets(t *testing.T) {
 		"reading bucket 7: member id is empty": part(hub.BucketState{Presence: []hub.Entry{{Channel: "c", Member: ""}}}),
 		"bucket 7: channel is empty":           part(hub.BucketState{Interest: []string{""}}),
 		"bucket 7: invalid member data: not JSON": part(hub.BucketState{Data: []hub.EntryData{{
-			Entry: hub.Entry{Channel: "c", Member: "m"}, Data: hub.MemberData{Stamp: 1, Value: "x"},
+			Channel: "c", Member: "m", Data: hub.MemberData{Stamp: 1, Value: "x"},
 		}}}),
 		"reading a bucket: body is truncated": {7, 1, 0, 0xff, 0xff, 0xff, 0xff, 0x0f},
 	} {
@@ -230,7 +230,7 @@ func FuzzParseBucket(f *testing.F) {
 	f.Add(bucketPart{bucket: 7, last: true, seq: 9, state: hub.BucketState{
 		Presence: []hub.Entry{{Channel: "room", Member: "ann"}}, Interest: []string{"room", "other"},
 		Data: []hub.EntryData{{
-			Entry: hub.Entry{Channel: "room", Member: "ann"}, Data: hub.MemberData{Stamp: 5, Value: `{"name":"Ann"}`},
+			Channel: "room", Member: "ann", Data: hub.MemberData{Stamp: 5, Value: `{"name":"Ann"}`},
 		}},
 	}}.encode())
 	f.Add(bucketPart{bucket: 255}.encode())

@@ -1,6 +1,6 @@
 // Package wire defines what gateways send to each other: lanes, kinds of frames and feature bits.
-// Gateways of different releases form one mesh during an upgrade, so never renumber, reuse or
-// remove anything here.
+// Gateways of different releases form one mesh during an upgrade, so never renumber or reuse
+// anything here.
 package wire
 
 import (
@@ -28,41 +28,22 @@ func (l Lane) FirstByte() byte { return link.FirstByte + byte(l) }
 // its sender could not.
 const FirstCallback = link.FirstByte + byte(Lanes)
 
-// Feature bits, which gateways exchange when they connect. Most only differ with a gateway's
-// settings now, but 86969ebb still reads them all.
+// Feature bits, which gateways exchange when they connect. They differ with a gateway's settings.
 const (
-	// FeatureAsk means that the gateway answers questions.
-	FeatureAsk = 1 << iota
 	// FeatureHistory means that the gateway stores messages.
-	FeatureHistory
-	// FeatureChanges means that the gateway applies changes to stored messages.
-	FeatureChanges
-	// FeatureMarks means that the gateway exchanges marks, such as read positions.
-	FeatureMarks
-	// FeatureWatermarks means that the gateway reads offsets of version 2, and sends watermarks and
-	// KindPublishes.
-	FeatureWatermarks
-	// FeatureDeletions means that the gateway exchanges marks for recent deletions.
-	FeatureDeletions
-	// FeatureAbout means that the gateway keeps the about of messages.
-	FeatureAbout
-	// FeaturePieces means that the gateway stores the pieces of open messages.
-	FeaturePieces = 1 << 11
-	// FeatureOutboxRows means that the gateway exchanges KindOutboxRows.
-	FeatureOutboxRows = 1 << 12
+	FeatureHistory = 1 << 1
+	// FeatureDeletions means that the gateway has a database, and exchanges marks for recent
+	// deletions.
+	FeatureDeletions = 1 << 5
 )
 
-// FeatureBatches means that the gateway asks for frames that wait for a batch when it needs them.
-const FeatureBatches = 1 << 10
-
-// Basics are the features that every gateway has.
-const Basics = FeatureAsk | FeatureBatches
-
-// IsTooOld reports whether a peer that shares these features must be refused. Those from before
-// 570d626c would misunderstand today's history, and lack FeatureOutboxRows.
-func IsTooOld(features uint64) bool {
-	return features&Basics != Basics || features&(FeatureHistory|FeatureOutboxRows) == FeatureHistory
-}
+// Only ed88f1f2 reads these bits. Without them, it refuses a gateway, or withholds frames from it.
+const (
+	// UnreadFeatures are sent by every gateway.
+	UnreadFeatures = 1<<0 | 1<<3 | 1<<10
+	// UnreadHistoryFeatures are sent with FeatureHistory.
+	UnreadHistoryFeatures = 1<<2 | 1<<4 | 1<<6 | 1<<11 | 1<<12
+)
 
 const (
 	// Batch is the longest time that a client's message waits for gateways without subscribers.

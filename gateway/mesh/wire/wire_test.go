@@ -21,7 +21,7 @@ func TestWireFormat(t *testing.T) {
 		byte(wire.KindReads), byte(wire.KindRenewals), byte(wire.KindDeletions), byte(wire.KindPublishes),
 		byte(wire.KindOutboxRows),
 	}))
-	require.Equal(t, []int{0xc0, 1024, 4096}, []int{int(wire.KindCaughtUp), wire.FeatureBatches, wire.FeatureOutboxRows})
+	require.EqualValues(t, 0xc0, wire.KindCaughtUp)
 	require.True(t, wire.KindKey.IsOptional())
 	require.True(t, wire.KindLoad.IsOptional())
 	require.True(t, wire.KindData.IsOptional())
@@ -36,8 +36,7 @@ func TestWireFormat(t *testing.T) {
 	require.Equal(t, "d7d8d9", hex.EncodeToString([]byte{
 		wire.Presence.FirstByte(), wire.Messages.FirstByte(), wire.FirstCallback,
 	}))
-	require.Equal(t, []int{1, 2, 4, 8, 16, 32}, []int{
-		wire.FeatureAsk, wire.FeatureHistory, wire.FeatureChanges, wire.FeatureMarks, wire.FeatureWatermarks,
-		wire.FeatureDeletions,
+	require.Equal(t, []int{0x2, 0x20, 0x409, 0x1854}, []int{
+		wire.FeatureHistory, wire.FeatureDeletions, wire.UnreadFeatures, wire.UnreadHistoryFeatures,
 	})
 }

@@ -76,16 +76,17 @@ func newPort(t *testing.T, change func(*Options)) *port {
 	limited, err := auth.ParseAPIKey("orders " + strings.Repeat("k", 32) + " publish")
 	require.NoError(t, err)
 	apiKeys := map[string]*auth.APIKey{"api key": {Name: "shop"}, "limited": limited}
+	requests := actions.New(t.Context(), actions.Options{
+		Hub: h, History: stored, Output: pool, Registerer: prometheus.NewRegistry(), NextID: func() string { return "m1" },
+		OnPublished: func(_ string, m actions.Message) { p.published = m.Channel + " " + m.Type + " " + string(m.Payload) },
+	})
 	opts := Options{
 		Cluster: "default", Node: "gw-0", Boot: 7, Listen: "127.0.0.1:9090", Loopback: true, Changes: true,
 		Hub: h, Answers: answers, MeshKeys: keys, Gatherer: prometheus.NewRegistry(), Logger: logger,
 		Backend: backend.New(backend.Options{
 			Node: "gw-0", Hub: h, Cluster: p, Answers: answers, Logger: logger, Pool: pool, Clock: func() int64 { return 0 },
-			Actions: actions.New(t.Context(), actions.Options{
-				Hub: h, History: stored, Output: pool, Registerer: prometheus.NewRegistry(), NextID: func() string { return "m1" },
-				OnPublished: func(_ string, m actions.Message) { p.published = m.Channel + " " + m.Type + " " + string(m.Payload) },
-			}),
-			Sessions: session.New(t.Context(), session.Options{Registerer: prometheus.NewRegistry()}),
+			Actions:  requests,
+			Sessions: session.New(t.Context(), session.Options{Actions: requests, Registerer: prometheus.NewRegistry()}),
 		}),
 		Drainer: drain.New(drain.Options{
 			Clients: p, Logger: logger, Registerer: prometheus.NewRegistry(), Go: func(func()) bool { return true },

@@ -48,8 +48,8 @@ func (a *Admin) postDrain(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "body must be empty or like "+example+": "+err.Error(), http.StatusBadRequest)
 		return
 	}
-	answer := drainResponse{Began: a.opts.Drainer.Start(a.ctx, req)} //nolint:contextcheck // outlives the request
-	answer.Status = a.opts.Drainer.Status()
+	began := a.opts.Drainer.Start(a.ctx, req) //nolint:contextcheck // outlives the request
+	answer := drainResponse{Began: began, Status: a.opts.Drainer.Status()}
 	status := http.StatusOK
 	if answer.Began {
 		a.audit(r, "drain", "boot", a.opts.Boot.String(), "reason", req.Reason)

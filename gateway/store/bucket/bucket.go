@@ -17,6 +17,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/trust"
 )
 
@@ -27,7 +28,7 @@ var ErrNotFound = errors.New("object not found")
 type Config struct {
 	// Endpoint is a URL without a path. Region is optional, and so is Prefix, which begins each key.
 	Endpoint, Name, Region, Prefix string
-	// Keys returns the current credentials.
+	// Keys returns the current credentials. If it is nil, the pod's own identity is used.
 	Keys func() (id, secret string)
 	// Roots is nil for the system's authorities.
 	Roots trust.Roots
@@ -39,7 +40,8 @@ type Bucket struct {
 	client    *minio.Core
 	transport *http.Transport
 	// probeKey stays the same, so that a probe replaces the object that a failed one has left.
-	probeKey string
+	probeKey   string
+	readProbes coalesce.Group[struct{}, struct{}]
 }
 
 // Open returns a bucket. It does not connect yet.
@@ -48,13 +50,17 @@ func Open(cfg Config) (*Bucket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("endpoint: %w", err)
 	}
+	source, err := provider(cfg)
+	if err != nil {
+		return nil, err
+	}
 	const connectTimeout, idle = 5 * time.Second, 16
 	b := &Bucket{cfg: cfg, probeKey: "probe-" + rand.Text(), transport: &http.Transport{
 		Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext,
 		MaxIdleConnsPerHost: idle, IdleConnTimeout: 15 * time.Second, DisableCompression: true,
 	}}
 	b.client, err = minio.NewCore(endpoint.Host, &minio.Options{
-		Creds: credentials.New(keys(cfg.Keys)), Secure: endpoint.Scheme == "https", Region: cfg.Region,
+		Creds: credentials.New(source), Secure: endpoint.Scheme == "https", Region: cfg.Region,
 		Transport: trust.Transport(b.transport, cfg.Roots), MaxRetries: 2,
 	})
 	if err != nil {
@@ -68,20 +74,43 @@ func (b *Bucket) Close() { b.transport.CloseIdleConnections() }
 
 // Put streams an object of a known size.
 func (b *Bucket) Put(ctx context.Context, key string, content io.Reader, size int64) error {
+	_, err := b.put(ctx, key, content, size)
+	return err
+}
+
+// put returns the object's version, or "" if the bucket has none.
+func (b *Bucket) put(ctx context.Context, key string, content io.Reader, size int64) (version string, _ error) {
 	// Several parts, or a hash of the content, would need buffers.
 	options := minio.PutObjectOptions{DisableMultipart: true, DisableContentSha256: true}
-	_, err := b.client.Client.PutObject(ctx, b.cfg.Name, b.cfg.Prefix+key, content, size, options)
-	return b.explain("writing to", err)
+	info, err := b.client.Client.PutObject(ctx, b.cfg.Name, b.cfg.Prefix+key, content, size, options)
+	return info.VersionID, b.explain("writing to", err)
 }
 
 // Get returns an object from an offset on. The error can be [ErrNotFound].
 func (b *Bucket) Get(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	content, err := b.get(ctx, key, offset)
+	// Amazon S3 also denies access to a missing object, unless the key may list the bucket.
+	if minio.ToErrorResponse(err).Code == minio.AccessDenied && b.mayRead(ctx) {
+		err = minio.ErrorResponse{Code: minio.NoSuchKey}
+	}
+	return content, b.explain("reading from", err)
+}
+
+func (b *Bucket) get(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
 	var options minio.GetObjectOptions
 	if offset > 0 {
 		options.Set("Range", fmt.Sprintf("bytes=%d-", offset))
 	}
 	content, _, _, err := b.client.GetObject(ctx, b.cfg.Name, b.cfg.Prefix+key, options)
-	return content, b.explain("reading from", err)
+	return content, err
+}
+
+// mayRead reports whether an object that exists can be read now. Concurrent calls share a probe.
+func (b *Bucket) mayRead(ctx context.Context) bool {
+	_, err := b.readProbes.Do(ctx, struct{}{}, func(ctx context.Context) (struct{}, error) {
+		return struct{}{}, b.writeReadDelete(ctx, b.probeKey+"-read")
+	})
+	return err == nil
 }
 
 // Delete removes an object, if it exists.
@@ -107,12 +136,20 @@ func (b *Bucket) probe(ctx context.Context, key string) error {
 }
 
 func (b *Bucket) writeReadDelete(ctx context.Context, key string) error {
-	if err := b.Put(ctx, key, strings.NewReader("ok"), 2); err != nil {
+	version, err := b.put(ctx, key, strings.NewReader("ok"), 2)
+	if err != nil {
 		return err
 	}
-	content, err := b.Get(ctx, key, 0)
+	content, err := b.get(ctx, key, 0)
 	if err == nil {
 		err = content.Close()
+	}
+	err = b.explain("reading from", err)
+	// In a bucket with versions, a plain deletion keeps the object. Not every key may delete a
+	// version.
+	only := minio.RemoveObjectOptions{VersionID: version}
+	if version != "" && b.client.RemoveObject(ctx, b.cfg.Name, b.cfg.Prefix+key, only) == nil {
+		return err
 	}
 	return cmp.Or(err, b.Delete(ctx, key))
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -106,7 +106,7 @@ func BenchmarkUnread(b *testing.B) {
 			for j, name := range names {
 				batch.Messages = append(batch.Messages, message.Message{
 					MID: fmt.Sprint("m-", i*channels+j), Channel: name, Type: "chat", From: "ann", Payload: []byte(`"hello"`),
-					Position: message.Position{At: time.Now().UnixMilli(), Boot: 2, Number: uint64(i*channels + j + 1)},
+					At: time.Now().UnixMilli(), Boot: 2, Number: uint64(i*channels + j + 1),
 				})
 			}
 			_, err := db.Write(b.Context(), batch)

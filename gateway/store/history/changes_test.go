@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -257,6 +257,23 @@ func TestEraseFails(t *testing.T) {
 	}
 }
 
+func TestALargeErasureKeepsItsCountIfItIsNotConfirmed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, a, b := startPair(t)
+		for i := range eraseBatch {
+			publish(t, a.hub, fmt.Sprint("r", i), "ann", fmt.Sprint("m", i))
+		}
+		c.settle()
+		a.cluster.cut(a, b)
+		run(t, a.History)
+		deleted, more, err := erase(t.Context(), a.History, "ann")
+		require.NoError(t, err)
+		require.Equal(t, []any{eraseBatch, true}, []any{deleted, more})
+		_, _, err = erase(t.Context(), a.History, "ann")
+		require.ErrorIs(t, err, ErrUnconfirmed)
+	})
+}
+
 // All messages of a member are deleted, also those that are only in the database, and those in
 // channels without a rule.
 func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
@@ -294,6 +311,7 @@ func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k.log.Outsider(2, true)
 	_, _, err = erase(t.Context(), k.History, "ann")
 	require.ErrorIs(t, err, ErrOtherRules)
+	k.insert("'gone'", eraseBatch) // if these counted, each call would ask for another one
 	server.SQL(`UPDATE starling.messages SET channel = 'old';
 		ALTER TABLE starling.messages ADD CHECK (false) NOT VALID`)
 	_, _, err = erase(t.Context(), k.History, "ann")

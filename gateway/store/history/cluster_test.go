@@ -22,12 +22,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -113,8 +113,7 @@ func (k keys) remember(member, channel, key, mid string) (first string, duplicat
 	return first, duplicate
 }
 
-const allFeatures = wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureMarks |
-	wire.FeatureDeletions | wire.FeaturePieces | wire.FeatureOutboxRows
+const allFeatures = wire.FeatureHistory | wire.FeatureDeletions
 
 // start adds a gateway and connects it to the others.
 func (c *cluster) start() *node {
@@ -951,7 +950,7 @@ func TestLeave(t *testing.T) {
 			require.Equal(t, tt.waits, time.Since(begin) == time.Second/2, name)
 			require.Zero(t, db.requests.Load(), "only the last gateway marks the archive as complete")
 			c.settle()
-			require.Equal(t, []marks.Mark[marks.Read]{{Key: marks.Key{Name: "eve", Channel: "r"}, Value: read}}, b.read, name)
+			require.Equal(t, []marks.Mark[marks.Read]{{Name: "eve", Channel: "r", Value: read}}, b.read, name)
 			require.True(t, b.log.View().IsLast, name)
 		})
 	}

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -127,11 +127,14 @@ func (q *confirmer) confirm(ctx context.Context, list []confirmation) {
 	}
 	if len(retries) > 0 {
 		written, err := q.db.Written(ctx, postgres.Tail{Messages: versionsOf(retries)})
+		if err == nil {
+			err = q.db.AwaitStandby(ctx)
+		}
 		q.archiver.Count(err)
 		slices.Sort(written)
 		for _, c := range retries {
 			_, isWritten := slices.BinarySearch(written, c.version.MID)
-			c.answered(!isWritten)
+			c.answered(err != nil || !isWritten)
 		}
 	}
 	if len(edits) > 0 {
@@ -143,6 +146,9 @@ func (q *confirmer) confirm(ctx context.Context, list []confirmation) {
 	}
 	if len(changes) > 0 {
 		err := q.db.Rewrite(ctx, versionsOf(changes))
+		if err == nil {
+			err = q.db.AwaitStandby(ctx)
+		}
 		q.archiver.Count(err)
 		for _, c := range changes {
 			c.answered(err != nil)

@@ -15,9 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -48,7 +47,7 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.NoError(t, err)
 	require.Empty(t, older.Messages)
 	around, err := late.Page(t.Context(), Query{
-		Channel: "r", Limit: 1, Bytes: 1000, Selection: protocol.Selection{Around: "copy"},
+		Channel: "r", Limit: 1, Bytes: 1000, Around: "copy",
 	})
 	require.NoError(t, err)
 	require.Equal(t, []string{"original"}, payloadsOf(around.Messages))
@@ -154,7 +153,7 @@ func testBothIDsHaveOnePlaceAfterAnEdit(t *testing.T, server *postgrestest.Conn)
 		require.NoError(t, err)
 		require.Empty(t, page.Messages, mid)
 		page, err = mesh[1].Page(t.Context(), Query{
-			Channel: "r", Limit: 1, Bytes: 1000, Selection: protocol.Selection{AfterMID: mid},
+			Channel: "r", Limit: 1, Bytes: 1000, AfterMID: mid,
 		})
 		require.NoError(t, err)
 		require.Equal(t, []string{"after0"}, payloadsOf(page.Messages), mid)
@@ -196,7 +195,7 @@ func testErasedCopyIsListedOnce(t *testing.T, server *postgrestest.Conn) {
 	// A gateway that has missed a message gets its latest version.
 	erased := message.Message{
 		Channel: "memory", Type: "chat", MID: mids[1], Key: dedupe.ErasedKey("ann", "1"),
-		Position: message.Position{At: time.Now().UnixMilli()}, Change: message.Change{Kind: message.Erase},
+		At: time.Now().UnixMilli(), Change: message.Change{Kind: message.Erase},
 	}
 	mesh[1].log.Append(&erased, nil)
 	pass(2 * time.Second)
@@ -224,7 +223,7 @@ func testPageAroundAHiddenCopy(t *testing.T, server *postgrestest.Conn) {
 	pass(time.Second)
 	for _, p := range mesh {
 		around, err := p.Page(t.Context(), Query{
-			Channel: "memory", Limit: 1, Bytes: 1000, Selection: protocol.Selection{Around: "copy"},
+			Channel: "memory", Limit: 1, Bytes: 1000, Around: "copy",
 		})
 		require.NoError(t, err)
 		require.Equal(t, []string{"original"}, payloadsOf(around.Messages))

@@ -33,7 +33,7 @@
 //     end that wins. turns.go keeps a turn of an AI chat from running twice.
 //   - copies.go applies a change to all copies in memory, and copyids.go to those that only the
 //     table knows. confirm.go checks edits and repeated requests against the table. keys.go
-//     remembers the keys of messages that have left the memory.
+//     remembers the keys of messages that have left the memory. late.go finds older ones.
 //
 // Reading:
 //

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
 const (
-	// eraseBatch is how many messages of the archive are read at a time.
+	// eraseBatch is how many messages are erased before waiting for the archive.
 	eraseBatch = 500
 	// eraseTime is how long a call of [History.Erase] deletes messages here, not counting the last
 	// wait for confirmations. The other gateways then get the same time, all together.
@@ -43,6 +43,9 @@ type eraser struct {
 	// deleted counts the messages that were not deleted before. more is set once the time is up.
 	deleted int
 	more    bool
+	// unremoved counts those of them that no rule mentions, until their rows are changed. Nothing else
+	// deletes these, so the next call would count them again.
+	unremoved int
 	// erased are the erasures in kept channels that are yet to be repeated under other IDs.
 	erased []*applied
 }
@@ -78,6 +81,10 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	}
 	if err == nil {
 		err = e.onOtherGateways()
+	}
+	if err != nil && e.deleted-e.unremoved >= eraseBatch && ctx.Err() == nil {
+		// An error would lose the count. The next call reports it if it lasts.
+		return e.deleted - e.unremoved, true, nil
 	}
 	return e.deleted, e.more && err == nil, err
 }
@@ -205,12 +212,25 @@ func (e *eraser) awaitStored(ctx context.Context) bool {
 }
 
 func (e *eraser) inMemory(ctx context.Context, channels []string) error {
+	stored := len(e.erased)
 	for _, name := range channels {
-		if _, err := e.erase(ctx, e.remaining(name)); err != nil || e.more {
-			return err
+		for list := range slices.Chunk(e.remaining(name), eraseBatch) {
+			if len(e.erased)-stored+len(list) > eraseBatch && e.IsKept(name) {
+				e.awaitTurn(ctx, e.Archived(""))
+				stored = len(e.erased)
+			}
+			if _, err := e.erase(ctx, list); err != nil || e.more {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// awaitTurn waits until a batch is stored, or the time is up. Storing keeps the order, so all rooms
+// wait behind these erasures. During an outage, waiting would not help them.
+func (e *eraser) awaitTurn(ctx context.Context, isStored func() bool) {
+	await(ctx, func() bool { return isStored() || time.Now().After(e.until) || e.IsArchiveDown() })
 }
 
 // remaining returns the messages in a channel's memory that are still to be erased.
@@ -242,14 +262,17 @@ func (e *eraser) inArchive(
 		if err := e.underOtherIDs(ctx); err != nil {
 			return err
 		}
+		isLast := e.more || len(list) < eraseBatch
+		if !isLast { // afterwards, remove only has to write the rows that the log has not changed
+			e.awaitTurn(ctx, isStored)
+		}
 		if err := remove(ctx, name, list[:n]); err != nil {
 			return fmt.Errorf("deleting the messages: %w", err)
 		}
-		if e.more || len(list) < eraseBatch {
+		e.unremoved = 0
+		if isLast {
 			return nil
 		}
-		// Storing keeps the order, so all rooms wait behind these erasures.
-		await(ctx, func() bool { return isStored() || time.Now().After(e.until) })
 	}
 }
 
@@ -288,6 +311,9 @@ func (e *eraser) erase(ctx context.Context, list []message.Message) (n int, err 
 		}
 		if !m.IsDeleted() {
 			e.deleted++
+			if !e.HasHistory(m.Channel) {
+				e.unremoved++
+			}
 		}
 		e.log.Update(m) // the erased version has the key that the row must keep
 	}

@@ -5,21 +5,19 @@ import (
 	"context"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 )
 
 // Features implements [replica.State].
-func (*History) Features() uint64 {
-	return wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureAbout | wire.FeaturePieces
-}
+func (*History) Features() uint64 { return wire.FeatureHistory | wire.UnreadHistoryFeatures }
 
 // Knows implements [replica.State].
 func (*History) Knows(k link.Kind) bool {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -64,7 +64,7 @@ func TestReplayCache(t *testing.T) {
 	entry := func(text, offset string) log.Replayed {
 		e := &hub.Event{Type: "message", Channel: "chat:1", MID: text, Payload: json.RawMessage(strings.Repeat("1", size))}
 		m := message.New(e, &hub.PublishOptions{})
-		return log.Replayed{Stored: log.Stored{Record: m.Record()}, Offset: offset}
+		return log.Replayed{Record: m.Record(), Offset: offset}
 	}
 	first := entry("first", "a")
 	event := c.decode(first, 0).Event

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
@@ -235,7 +235,7 @@ func (r *Replay) insert(m *message.Message) {
 		r.older = append(r.older, m.Item())
 		return
 	}
-	row := log.Replayed{Stored: log.Stored{Position: m.Position, Record: m.Record()}, Offset: r.recent[i-1].Offset}
+	row := log.Replayed{Position: m.Position, Record: m.Record(), Offset: r.recent[i-1].Offset}
 	r.recent = slices.Insert(r.recent, i, row)
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 )
 
@@ -131,7 +131,7 @@ func (h *History) endOrphans(rows []message.Message) {
 		h.orphans[m.MID] = true
 		hasOpenCopy := slices.ContainsFunc(h.copiesOf(m), func(x message.Message) bool { return x.IsOpen() })
 		if before[m.MID] && !hasOpenCopy {
-			h.lose(log.Opened{Stored: log.Stored{Position: m.Position, Record: m.Record()}})
+			h.lose(log.Opened{Position: m.Position, Record: m.Record()})
 		}
 	}
 }

@@ -52,7 +52,7 @@ func newMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int) 
 		boot := after + hub.Boot(i+1)
 		p := &peer{all: all, cache: dedupe.New(), links: make(map[hub.Boot]chan func())}
 		p.gateway = roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, boot, "", time.Now())
-		p.gateway.LinkedOut(allFeatures | wire.FeatureAbout)
+		p.gateway.LinkedOut(allFeatures)
 		p.keeper = newKeeper(t, server, boot, func(k *keeper) {
 			k.History.keys.remember = p.cache.Learn
 			for _, s := range k.States() {

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -105,7 +105,7 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 			page.Related = append(page.Related, p.attachment(&related[i]))
 		}
 	}
-	page.Offset, page.More = p.current.Offset(), s.older
+	page.Offset, page.More, page.isFromTable = p.current.Offset(), s.older, p.usesTable
 	if q.Selection != (protocol.Selection{}) {
 		page.Newer = &s.newer
 	}

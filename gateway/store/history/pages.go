@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -14,6 +14,8 @@ type Page struct {
 	protocol.Page
 	// Offset is the channel's current offset, after the latest message.
 	Offset string
+
+	isFromTable bool
 }
 
 // A Query selects messages of a channel.
@@ -89,7 +91,11 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 	return h.pages.Do(ctx, q.Key(), func(ctx context.Context) (Page, error) {
 		leave := admit(ctx, q.Admit)
 		defer leave()
-		return h.readPage(ctx, &q)
+		page, err := h.readPage(ctx, &q)
+		if err == nil && h.Hints(q.Channel).Quotes {
+			h.addQuoted(ctx, &q, &page)
+		}
+		return page, err
 	})
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
@@ -61,8 +61,10 @@ func TestOnlyValidKeysOutliveTheirMessages(t *testing.T) {
 	k := newKeyStore(&Config{Remember: dedupe.New().Learn})
 	k.log, k.hasPeers = keptLog(), true
 	remove := func(channel, mid, key string, age time.Duration) {
-		m := message.Message{Channel: channel, Type: "chat", From: "ann", MID: mid, Key: key}
-		m.At = time.Now().Add(-age).UnixMilli()
+		m := message.Message{
+			Channel: channel, Type: "chat", From: "ann", MID: mid, Key: key,
+			At: time.Now().Add(-age).UnixMilli(),
+		}
 		k.saveKey(channel, log.Stored{Position: m.Position, Record: m.Record()}, age, false)
 	}
 	for key, age := range map[string]time.Duration{"valid": time.Second, "expired": dedupe.TTL} {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -25,7 +25,7 @@ const (
 // MarkRead records that a member has read a channel up to a message. It returns the member's
 // position, which only moves forward. In a kept channel, it waits until the table has it. If that
 // fails, partial is set: the gateways save it later, and the table may have a further one. The
-// error is one of [History.Find], or [ErrDatabase].
+// error is one of [History.Find], or [ErrDatabase]. Any read ends a mark as unread.
 func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, partial bool, _ error) {
 	m, err := h.locate(ctx, channel, mid)
 	if err != nil {
@@ -53,9 +53,10 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 		rows, err = h.cfg.DB.Reads(ctx, member, []string{channel})
 		h.archiver.Count(err)
 	}
+	isMarkLeft := h.endMark(ctx, rows) != nil
 	isTableFurthest := len(rows) > 0 && rows[0].Compare(read.Position) >= 0 && h.LatestRead(rows[0]) == rows[0]
 	if isTableFurthest {
-		return marks.Read{MID: rows[0].MID, Position: rows[0].Position}, false, nil
+		return marks.Read{MID: rows[0].MID, Position: rows[0].Position}, isMarkLeft, nil
 	}
 	read.IsUnchecked = err != nil && h.mayBeBehind(member, channel, read)
 	read = h.reads.Adopt(member, channel, read)
@@ -66,6 +67,39 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 		h.reads.Send()
 	}
 	return read, err != nil, nil
+}
+
+// EndMark ends a member's mark as unread in a kept channel, for a read that moves no position.
+func (h *History) EndMark(ctx context.Context, member, channel string) error {
+	rows, err := h.cfg.DB.Reads(ctx, member, []string{channel})
+	if err != nil {
+		return err
+	}
+	return h.endMark(ctx, rows)
+}
+
+// endMark takes the result of [postgres.DB.Reads] for one channel.
+func (h *History) endMark(ctx context.Context, rows []postgres.Read) error {
+	if len(rows) == 0 || !rows[0].HasMark {
+		return nil
+	}
+	m := postgres.Membership{Channel: rows[0].Channel, Member: rows[0].Member}
+	_, err := h.cfg.DB.SetState(ctx, m, message.StateChange{MarkedUnread: new(false)})
+	return err
+}
+
+// AwaitRead waits until the table has the position that a member has in memory. Call it before
+// marking a room as unread, or an earlier read would end the mark. h may be nil.
+func (h *History) AwaitRead(ctx context.Context, member, channel string) error {
+	if !h.IsKept(channel) {
+		return nil
+	}
+	read := h.LatestRead(postgres.Read{Member: member, Channel: channel})
+	if read.MID == "" {
+		return nil
+	}
+	_, err := h.archiver.SaveSoon(read).Wait(ctx, read)
+	return err
 }
 
 // saveRead saves a position that this gateway has adopted. If another gateway has moved it further
@@ -100,7 +134,8 @@ type Saving func(ctx context.Context) (read marks.Read, partial bool)
 
 // MarkJustRead is [History.MarkRead] for a message of a kept channel that has just arrived. A
 // further position would be even more recent, and so be in memory. The position therefore moves
-// without reading the table. For all other messages, it does nothing and returns nil.
+// without reading the table. For all other messages, and if the position would not move, it does
+// nothing and returns nil.
 func (h *History) MarkJustRead(member, channel, mid string) Saving {
 	if !h.IsKept(channel) {
 		return nil
@@ -112,6 +147,9 @@ func (h *History) MarkJustRead(member, channel, mid string) Saving {
 	}
 	if !h.log.IsInMemory(m.Position) || h.mayBeStale(&m) || !h.archiver.IsWorking() {
 		return nil
+	}
+	if own, ok := h.reads.Get(member, channel); ok && own.Compare(m.Position) >= 0 {
+		return nil // only the table knows whether a mark as unread must end
 	}
 	moved := h.reads.Move(member, channel, marks.Read{MID: m.MID, Position: m.Position})
 	read := postgres.Read{Member: member, Channel: channel, MID: moved.MID, Position: moved.Position}

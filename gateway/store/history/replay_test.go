@@ -175,7 +175,7 @@ func publish(t *testing.T, u *hub.Hub, channel, from string, mids ...string) {
 func describe(events ...*hub.Event) (list []string) {
 	for _, e := range events {
 		list = append(list, fmt.Sprintf("%s %s %s from %q %s at %d: %s %+v",
-			e.Type, e.Channel, e.MID, e.From, e.Info, e.UnixMilli, e.Payload, e.Change))
+			e.Type, e.Channel, e.MID, e.From, e.Info, e.UnixMilli, string(e.Payload), e.Change))
 	}
 	return list
 }

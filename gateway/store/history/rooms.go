@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -20,6 +20,9 @@ func (h *History) HasKeptChannels() bool { return h != nil && h.log.HasKeptChann
 func (h *History) HasUnreachableGateways() bool {
 	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
 }
+
+// IsCutOff is [log.Log.IsCutOff]. h may be nil.
+func (h *History) IsCutOff() bool { return h != nil && h.log.IsCutOff() }
 
 // MayOverlap reports whether an instance outside the mesh uses the tables, or may yet turn out to:
 // after a start, it takes seconds to tell a crashed predecessor from one that still runs.

@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/coalesce"
-	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/hub"
@@ -31,7 +30,7 @@ func testLateGateway(t *testing.T, server *postgrestest.Conn) {
 	first.mustStore("a")
 	require.False(t, first.store("like", hub.PublishOptions{About: "a"}))
 
-	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Related: new(5)}
 	page, err := late.Page(t.Context(), q)
 	require.NoError(t, err)
 	require.Equal(t, []string{"a"}, payloadsOf(page.Messages))
@@ -154,7 +153,7 @@ func testCutOffGatewayShowsNoErasedTail(t *testing.T, server *postgrestest.Conn)
 	assert.Equal(t, []string{"1", "afterwards"}, alone.page())
 	joined, _ := alone.join(10)
 	assert.NotContains(t, joined, "erased")
-	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Related: new(5)}
 	page, err := alone.Page(t.Context(), q)
 	require.NoError(t, err)
 	assert.Empty(t, page.Related[0].Events)
@@ -362,7 +361,7 @@ func testPagesLackNoLostEvents(t *testing.T, server *postgrestest.Conn) {
 				DELETE FROM starling.progress WHERE n = (SELECT max(n) FROM starling.progress)`)
 		}
 	})
-	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Related: new(5)}
 	page, err := p.Page(t.Context(), q)
 	require.NoError(t, err)
 	require.Equal(t, []string{"a"}, server.SQL("SELECT mid FROM starling.messages"))

@@ -15,11 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -79,10 +79,10 @@ func reads(member, channel string, at int64) (string, string, Read) {
 	return member, channel, read(member, channel, at).Value
 }
 
-// gateway returns a connected gateway of this release.
+// gateway returns a connected gateway with history and a database.
 func gateway(boot hub.Boot) *roster.Gateway {
 	g := roster.New(roster.Config{}, boot, "", time.Time{})
-	g.LinkedOut(wire.FeatureMarks | wire.FeatureHistory | wire.FeatureDeletions | wire.FeatureOutboxRows)
+	g.LinkedOut(wire.FeatureHistory | wire.FeatureDeletions)
 	return g
 }
 
@@ -265,7 +265,7 @@ func TestOldestMarksAreForgotten(t *testing.T) {
 	require.Len(t, table.marks, 1, "the newest one stays")
 
 	long := strings.Repeat("x", 100)
-	for _, m := range []Mark[Read]{{Key: Key{Name: long}}, {Key: Key{Channel: long}}, {Value: Read{MID: long}}} {
+	for _, m := range []Mark[Read]{{Name: long}, {Channel: long}, {Value: Read{MID: long}}} {
 		table = New[Read](2*entryBytes+len(long), nil)
 		table.Learn(reads("u", "a", 1))
 		table.Learn(m.Name, m.Channel, m.Value)
@@ -394,12 +394,12 @@ func TestErasureOverridesDeletion(t *testing.T) {
 }
 
 // A gateway without a kind of marks gets none of them, and nobody waits for its own.
-func TestEarlierRelease(t *testing.T) {
+func TestGatewayWithoutADatabase(t *testing.T) {
 	table, w := New[Deletion](1<<20, nil), &wiring{tables: map[hub.Boot]*Table[Read]{2: New[Read](0, nil)}}
 	table.Connect(w)
 	g := roster.New(roster.Config{}, 2, "", time.Time{})
-	require.False(t, table.InSync(g), "its release is not known yet")
-	g.LinkedOut(wire.FeatureMarks | wire.FeatureHistory)
+	require.False(t, table.InSync(g), "its settings are not known yet")
+	g.LinkedOut(wire.FeatureHistory)
 	table.LinkChanged(g, replica.Linked)
 	table.Move("m", "r", Deletion(message.Delete))
 	require.False(t, table.Send())

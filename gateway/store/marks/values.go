@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -38,9 +38,7 @@ func (v Read) compare(x Read) int {
 
 func (v Read) size() int { return len(v.MID) }
 
-func (Read) frames() (link.Kind, uint64) {
-	return wire.KindReads, wire.FeatureMarks | wire.FeatureHistory
-}
+func (Read) frames() (link.Kind, uint64) { return wire.KindReads, wire.FeatureHistory }
 
 func (v Read) append(b []byte) []byte {
 	b = binary.AppendUvarint(codec.AppendText(b, v.MID), uint64(v.At))
@@ -49,7 +47,7 @@ func (v Read) append(b []byte) []byte {
 
 func (Read) read(r *codec.Reader) Read {
 	return Read{
-		MID: r.Text(), Position: message.Position{At: int64(r.Uvarint()), Boot: hub.Boot(r.Uint64()), Number: r.Uvarint()},
+		MID: r.Text(), At: int64(r.Uvarint()), Boot: hub.Boot(r.Uint64()), Number: r.Uvarint(),
 	}
 }
 
@@ -59,11 +57,11 @@ type Renewal int64
 
 func (v Renewal) compare(x Renewal) int     { return cmp.Compare(v, x) }
 func (Renewal) size() int                   { return 0 }
-func (Renewal) frames() (link.Kind, uint64) { return wire.KindRenewals, wire.FeatureMarks }
+func (Renewal) frames() (link.Kind, uint64) { return wire.KindRenewals, 0 }
 
 // The wire format is that of a read position with only a time.
 func (v Renewal) append(b []byte) []byte {
-	return Read{Position: message.Position{At: int64(v)}}.append(b)
+	return Read{At: int64(v)}.append(b)
 }
 
 func (Renewal) read(r *codec.Reader) Renewal { return Renewal(Read{}.read(r).At) }
@@ -95,7 +93,7 @@ func (v Publish) compare(x Publish) int      { return Read(v).compare(Read(x)) }
 func (v Publish) size() int                  { return Read(v).size() }
 func (v Publish) append(b []byte) []byte     { return Read(v).append(b) }
 func (Publish) read(r *codec.Reader) Publish { return Publish(Read{}.read(r)) }
-func (Publish) frames() (link.Kind, uint64)  { return wire.KindPublishes, wire.FeatureWatermarks }
+func (Publish) frames() (link.Kind, uint64)  { return wire.KindPublishes, wire.FeatureHistory }
 
 // An OutboxPublisher is the gateway that has published a message from the outbox, which has since
 // left the history. Its mark has the message's ID as its name.
@@ -107,6 +105,4 @@ func (OutboxPublisher) read(r *codec.Reader) OutboxPublisher { return OutboxPubl
 
 func (v OutboxPublisher) append(b []byte) []byte { return binary.BigEndian.AppendUint64(b, uint64(v)) }
 
-func (OutboxPublisher) frames() (link.Kind, uint64) {
-	return wire.KindOutboxRows, wire.FeatureOutboxRows
-}
+func (OutboxPublisher) frames() (link.Kind, uint64) { return wire.KindOutboxRows, wire.FeatureHistory }

@@ -28,6 +28,8 @@ type Change struct {
 	// IsPrivate is set if only the member's own inbox is affected. Without a member, the room's data
 	// has changed.
 	IsPrivate bool `json:"private,omitempty"`
+	// Outcome was read after the change, so it includes later ones. A private change has none.
+	Outcome
 }
 
 // MayRevoke reports whether the member may have lost permissions. Roles have no order, so that
@@ -91,6 +93,9 @@ func (db *DB) ChangeFeed() *ChangeFeed { return &ChangeFeed{db: db} }
 
 // Rewind makes the next look find all changes in the table.
 func (f *ChangeFeed) Rewind() { f.server, f.spans = "", nil }
+
+// Server names the server of the last look. It changes with a failover or a restart.
+func (f *ChangeFeed) Server() string { return f.server }
 
 // HasMore reports whether [ChangeFeed.Read] has work left.
 func (f *ChangeFeed) HasMore() bool { return len(f.spans) > 0 }
@@ -163,11 +168,12 @@ func (f *ChangeFeed) add(first, end uint64) {
 }
 
 const readChangesSQL = `SELECT coalesce((SELECT changes FROM starling.membership_progress), 0),
-		array_agg(n), array_agg(id), array_agg(channel), array_agg(member), array_agg(private)
+		array_agg(n), array_agg(id), array_agg(channel), array_agg(member), array_agg(private),
+		array_agg(coalesce(o.role, '')), array_agg(coalesce(o.at, 0)), array_agg(coalesce(o.added, 0))
 	FROM unnest($1::boolean[], $2::uuid[], $3::uuid[]) WITH ORDINALITY s (added, after, last, n), LATERAL (
 		SELECT id, channel, member, private FROM starling.membership_changes c
 		WHERE c.added = s.added AND c.id > s.after AND c.id <= s.last ORDER BY c.id LIMIT $4
-	) c`
+	) c LEFT JOIN LATERAL (` + outcomeOf + ` AND NOT c.private OFFSET 0) o ON true`
 
 // Read returns up to limit changes of the transactions that were looked at. limit must be at least
 // 100.
@@ -177,6 +183,8 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 		after, last       [][16]byte
 		numbers           []int
 		channels, members []string
+		roles             []string
+		times, addedAt    []int64
 	)
 	spans := f.spans[:min(len(f.spans), maxSpans)]
 	for _, s := range spans {
@@ -187,7 +195,7 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 	perSpan := limit / max(1, len(spans))
 	begin := time.Now()
 	err = f.db.access.use(ctx, "reading changes of memberships", func(c *conn) error {
-		into := []any{&changes.After, &numbers, &changes.ids, &channels, &members, &private}
+		into := []any{&changes.After, &numbers, &changes.ids, &channels, &members, &private, &roles, &times, &addedAt}
 		return c.readCommitted(ctx, statement{sql: readChangesSQL, args: []any{kinds, after, last, perSpan}, into: into})
 	})
 	if err != nil {
@@ -200,7 +208,8 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 	found := make([]int, len(spans))
 	for i, n := range numbers {
 		s := spans[n-1]
-		changes.List = append(changes.List, Change{Membership{channels[i], members[i]}, s.added, private[i]})
+		outcome := Outcome{roles[i], times[i], addedAt[i]}
+		changes.List = append(changes.List, Change{Membership{channels[i], members[i]}, s.added, private[i], outcome})
 		found[n-1]++
 		if found[n-1] == perSpan {
 			f.resume(s, changes.ids[i])

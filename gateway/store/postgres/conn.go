@@ -29,6 +29,10 @@ const (
 // silentAfter is how long the answer to a statement is awaited, also if its operation has ended.
 const silentAfter = 5 * time.Second
 
+// longestWait limits a round trip of an operation without a deadline. It exceeds the server's
+// statement_timeout, so by then the answer is lost, or a commit waits for a standby.
+const longestWait = 70 * time.Second
+
 // A conn is a connection during one operation. A pooler may use another server connection for each
 // transaction, so there must be no session state. The exceptions are names.go and [conn.build].
 type conn struct {
@@ -51,7 +55,7 @@ type trip struct {
 	begin  time.Time
 	cancel context.CancelFunc
 	done   chan error
-	// cause is the error of the operation's context.
+	// cause says why the operation has stopped waiting.
 	cause error
 }
 
@@ -72,15 +76,22 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 	own, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	t := &trip{begin: time.Now(), cancel: cancel, done: make(chan error, 1)}
 	c.link.trips <- func() { t.done <- fn(own) }
+	var tooLong <-chan time.Time
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline {
+		tooLong = time.After(c.db.patience)
+	}
 	select {
 	case err := <-t.done:
 		cancel()
 		return err
 	case <-ctx.Done():
+		t.cause = ctx.Err()
+	case <-tooLong:
+		c.db.cfg.Logger.Warn("database statement not answered", "after", c.db.patience)
+		t.cause = failf(ErrUnavailable, "no answer from the database within %s", c.db.patience)
 	}
 	c.scanning.Lock()
 	defer c.scanning.Unlock()
-	t.cause = ctx.Err()
 	c.late = t
 	return t.cause
 }
@@ -89,7 +100,7 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 func (c *conn) finish() {
 	t, p := c.late, &c.db.pool
 	timeout := time.AfterFunc(silentAfter-time.Since(t.begin), t.cancel)
-	<-t.done // nobody needs the result
+	<-t.done //nolint:errcheck // nobody needs the result
 	timeout.Stop()
 	t.cancel()
 	if c.link.IsClosed() {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -28,8 +28,9 @@ const firstRows = `
 // growingRows has the rows of each kind with the numbers n. The rooms take turns in the table.
 const growingRows = `
 	WITH added AS (
-		INSERT INTO $.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)
-		SELECT channel || '-' || n, channel, at, 1, n, 'm', sender, payload::json, rev, about FROM numbers, LATERAL (VALUES
+		INSERT INTO $.messages (mid, channel, at, boot, number, type, sender, payload, rev, about, extra)
+		SELECT channel || '-' || n, channel, at, 1, n, 'm', sender, payload::json, rev, about,
+			CASE WHEN channel = 'long' THEN '\x0108'::bytea || lpad(n::text, 8, '0')::bytea END FROM numbers, LATERAL (VALUES
 			('long', 'bob', '1', 0, NULL),
 			('thread', 'bob', '1', 0, 'thread0'),
 			('monologue', 'ann', '1', 0, NULL),
@@ -71,6 +72,9 @@ const growingRows = `
 	INSERT INTO $.outbox (channel, type, sender, payload) SELECT 'bulk', 'm', 'shop', '1' FROM numbers;
 	INSERT INTO $.notices SELECT 'crowd', 'member' || n, at, at FROM numbers;
 	INSERT INTO $.membership_changes SELECT true, lpad(to_hex(n), 32, '0')::uuid, 'crowd', 'member' || n FROM numbers;
+	INSERT INTO $.membership_log (channel, member, kind) SELECT 'crowd', 'member' || n % 9, kind FROM numbers,
+		unnest('{add,role}'::text[]) kind;
+	INSERT INTO $.renewals SELECT sha256(n::text::bytea), at - interval '1 hour' FROM numbers;
 	UPDATE $.expiry SET since = now() WHERE keep > 0`
 
 func worldKeeps() keeps { return keeps{"hour": time.Hour, "room": 8760 * time.Hour} }
@@ -125,7 +129,7 @@ func (w *world) next(channel, about, payload string) message.Message {
 	mid := w.fresh()
 	return message.Message{
 		MID: mid, Channel: channel, Type: "m", From: "bob", About: about, Payload: []byte(payload),
-		Position: message.Position{At: w.clock, Boot: 1, Number: uint64(w.clock)},
+		At: w.clock, Boot: 1, Number: uint64(w.clock),
 	}
 }
 

@@ -2,8 +2,10 @@ package postgres_test
 
 import (
 	"cmp"
+	"slices"
+	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -53,6 +55,12 @@ func pages() map[string]cost {
 		"find changes": {run: func(w *world) {
 			w.has(1, w.do(w.LastChanges(w.ctx, []message.Message{w.stored("edited", 7), w.stored("long", 7)})))
 		}},
+		"quoted messages": {run: func(w *world) {
+			w.has(4, w.do(w.Originals(w.ctx, "long", []string{"long-7", "copy-7", "large-60", "none"}, 1000, postgres.Token{})))
+		}},
+		"quoted long texts": {run: func(w *world) {
+			w.has(2, w.do(w.Originals(w.ctx, "large", slices.Repeat([]string{"large-60"}, 10_000), 100_000, postgres.Token{})))
+		}},
 		"find a turn":                 {most: 300, run: func(w *world) { w.do(w.TurnsWithKey(w.ctx, "long", "key")) }},
 		"find a turn in a quiet room": {run: func(w *world) { w.do(w.TurnsWithKey(w.ctx, "room:2", "key")) }},
 		"find a member's messages":    {run: func(w *world) { w.has(2, w.do(w.By(w.ctx, "ann", 2))) }},
@@ -76,6 +84,16 @@ func inboxes() map[string]cost {
 		"count in a quiet room": count(1, 0, postgres.Range{Channel: "room:2"}),
 		"count among own":       count(0, 300, postgres.Range{Channel: "monologue"}),
 
+		"first unread": {run: func(w *world) {
+			mid, err := w.FirstUnread(w.ctx, "ann", "long", nil, w.stored("long", 7).Position)
+			w.is([]any{"long-8", nil}, []any{mid, err})
+		}},
+		"first unread among own": {most: 300, run: func(w *world) {
+			w.do(w.FirstUnread(w.ctx, "ann", "monologue", []string{"message"}, w.stored("monologue", 7).Position))
+		}},
+		"first attempt of a late retry": {run: func(w *world) {
+			w.do(w.FindSent(w.ctx, postgres.Sent{Channel: "long", Member: "bob", Key: "unknown", Since: time.Unix(0, 0)}))
+		}},
 		"read positions": {run: func(w *world) { w.has(1, w.do(w.Reads(w.ctx, "agent", []string{"room:3", "long"}))) }},
 		"roles": {run: func(w *world) {
 			w.do(w.Roles(w.ctx, []postgres.Membership{{Channel: "crowd", Member: "member7"}, {Channel: "room:3", Member: "agent"}}))

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -30,6 +30,30 @@ func archiveSteps() map[string]cost {
 			isKept := func(channel string) bool { return channel != "thread" } // "write one" is in the future
 			limits := postgres.Limits{Since: w.past, Bytes: 1000, Keys: 5, IsKept: isKept}
 			w.do(w.Load(w.ctx, limits, func(*message.Message) {}))
+		}},
+		"mark the archive as incomplete": {run: func(w *world) { w.do(w.MarkIncomplete(w.ctx)); w.do(w.AwaitStandby(w.ctx)) }},
+		"save and load renewals": {run: func(w *world) {
+			cursor, err := w.LoadRenewals(w.ctx, postgres.RenewalCursor{}, func(string, int64) {})
+			w.do(err)
+			w.begin()
+			w.do(w.SaveRenewals(w.ctx, map[string]int64{w.fresh(): time.Now().UnixMilli()}))
+			w.do(w.LoadRenewals(w.ctx, cursor, func(string, int64) {}))
+		}},
+		"delete old renewals": {
+			grows: "it counts up to the table's limit, once an hour", run: func(w *world) { w.do(w.TrimRenewals(w.ctx)) },
+		},
+		"repeat a lost role": {most: 150, run: func(w *world) {
+			lost := postgres.Change{
+				Channel: "crowd", Member: "member7",
+				Role: w.fresh(), At: time.Now().UnixMicro(),
+			}
+			w.has(1, w.do(w.LostOutcomes(w.ctx, []postgres.Change{lost})))
+			w.is(1, w.do(w.RepeatOutcomes(w.ctx, []postgres.Change{lost})))
+		}},
+		"delete the old log of memberships": {run: func(w *world) {
+			w.sql("INSERT INTO $.membership_log (channel, member, kind, at) VALUES ('c', 'm', 'add', 'epoch')")
+			w.is(false, w.do(w.TrimMembershipLog(w.ctx)))
+			w.has(0, w.sql("SELECT 1 FROM $.membership_log WHERE at = 'epoch'"))
 		}},
 		"end open messages": {run: func(w *world) {
 			w.sql("INSERT INTO $.openings VALUES ('long-7'), ('edited-7') ON CONFLICT DO NOTHING")

@@ -3,7 +3,7 @@ package postgres_test
 import (
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -43,6 +43,10 @@ func writes() map[string]cost {
 			w.begin()
 			w.put(second)
 			w.has(0, w.sql("SELECT 1 FROM $.messages WHERE mid = '"+second.MID+"'"))
+		}},
+		"save and take webhook events": {run: func(w *world) {
+			w.do(w.SaveEvents(w.ctx, []byte("[]")))
+			w.do(w.TakeEvents(w.ctx, func([]byte) {}))
 		}},
 		"write read positions": {run: func(w *world) {
 			m := w.next("room:3", "", "1")
@@ -108,7 +112,12 @@ func changes() map[string]cost {
 		"update a member": change(func(w *world, m postgres.Membership) { w.is(true, w.do(w.UpdateMember(w.ctx, m, moderator))) }),
 		"remove a member": change(func(w *world, m postgres.Membership) { w.is(true, w.do(w.RemoveMember(w.ctx, m))) }),
 		"hide a room": {run: func(w *world) {
-			w.is(true, w.do(w.SetPreferences(w.ctx, postgres.Membership{Channel: "voted", Member: "bob"}, nil, new(true))))
+			m := postgres.Membership{Channel: "voted", Member: "bob"}
+			w.is(true, w.do(w.SetState(w.ctx, m, message.StateChange{Hidden: new(true)})))
+		}},
+		"mark a room as unread": {run: func(w *world) {
+			m := postgres.Membership{Channel: "room:3", Member: "agent"}
+			w.is(true, w.do(w.SetState(w.ctx, m, message.StateChange{MarkedUnread: new(true)})))
 		}},
 		"set a room's data": {run: func(w *world) { w.is(true, w.do(w.SetRoom(w.ctx, "crowd", []byte(`"`+w.fresh()+`"`)))) }},
 		"read a thread": mentioned(func(w *world, member string, reply *message.Message) {
@@ -131,7 +140,7 @@ func (w *world) upload(channel string) *postgres.File {
 	w.is(postgres.Reservation{}, w.do(w.ReserveFile(w.ctx, f, postgres.FileLimits{PerDay: 1 << 30, InDatabase: 1 << 40})))
 	f, err := w.BeginPut(w.ctx, f.ID)
 	w.do(err)
-	w.do(w.PutPart(w.ctx, f, 0, []byte("x")))
+	w.do(w.PutParts(w.ctx, f, 0, func() [][]byte { return [][]byte{[]byte("x")} }))
 	f.Type = "image/png"
 	w.do(w.CompletePut(w.ctx, f))
 	return f
@@ -140,7 +149,7 @@ func (w *world) upload(channel string) *postgres.File {
 func uploads() map[string]cost {
 	return map[string]cost{
 		"upload a file":         {most: 150, run: func(w *world) { w.upload("album") }},
-		"find a file":           {run: func(w *world) { w.do(w.File(w.ctx, "file-7")); w.do(w.Part(w.ctx, "file-7", 0)) }},
+		"find a file":           {run: func(w *world) { w.do(w.File(w.ctx, "file-7")); w.do(w.Parts(w.ctx, "file-7", 0, 2)) }},
 		"find a much used file": {run: func(w *world) { w.do(w.File(w.ctx, "logo")) }},
 		"release a file": {run: func(w *world) {
 			f := &postgres.File{ID: w.fresh(), Channel: "album", Name: "a.png", Size: 1}

@@ -16,9 +16,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	failures "github.com/starling-realtime/starling/gateway/base/failure"
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 	"github.com/starling-realtime/starling/gateway/base/worker"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // defaultSchema is the one that statements are written for.
@@ -80,6 +80,9 @@ type DB struct {
 	// OnExpired gets the channels in which [DB.ExpireMessages] has deleted messages. Optional.
 	// Set it before the first use.
 	OnExpired func(channels []string)
+	// OnOutcome gets the outcome of each change of a membership that this DB has committed. Optional.
+	// Set it before the first use.
+	OnOutcome func(Change)
 	// Hints returns those that a channel's rule asks for. Optional. Set it before the first write.
 	Hints func(channel string) message.Hints
 
@@ -103,10 +106,10 @@ type DB struct {
 	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
 	// empty.
 	isAdmitted atomic.Bool
-	// isContested is set once gateways of the first release were seen using tables without an owner.
-	isContested atomic.Bool
 	// sharesSessions is set once named statements have failed: see [DB.checkNames].
 	sharesSessions atomic.Bool
+	// patience is [longestWait], except in tests.
+	patience time.Duration
 	// building is set while indexes are built.
 	building atomic.Bool
 	// strides are the sizes of the workers' next steps. They only shrink once a step has a
@@ -154,6 +157,7 @@ func Open(cfg Config) (*DB, error) {
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	db := &DB{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize(), pending: make(chan struct{}, 1)}
+	db.patience = longestWait
 	db.urlFailure.Messages = failures.Messages{
 		Logger: cfg.Logger, Level: slog.LevelError, Failed: "new database URL ignored", Recovered: "database URL valid again",
 		Cause: func(err error) string { return sourcePort.ReplaceAllString(err.Error(), "") },

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -135,8 +135,8 @@ func (s *store) all(t *testing.T, channel string) []message.Message {
 func nth(channel string, n int) message.Message {
 	return message.Message{
 		MID: fmt.Sprintf("%s-%d", channel, n), Channel: channel, Type: "message", From: "ann",
-		Position: message.Position{At: start + int64(n), Boot: 1, Number: uint64(n)},
-		Payload:  fmt.Appendf(nil, `{"n": %d}`, n),
+		At: start + int64(n), Boot: 1, Number: uint64(n),
+		Payload: fmt.Appendf(nil, `{"n": %d}`, n),
 	}
 }
 
@@ -177,8 +177,8 @@ func testRoundTrip(t *testing.T, s *store) {
 		nth("everything", 0),
 		{
 			MID: `'"\;--`, Channel: "everything", Type: "ünï 🐦", From: `{a,"b"}`,
-			Position: message.Position{At: start + 1, Boot: ^hub.Boot(0), Number: 1<<63 - 1},
-			Info:     `{ "name":"Ann\u0000" }`, Payload: []byte(" {\"a\" : 1.0, \"a\":1e400, \"b\": \"\\ud800\\u0000\"}\n"),
+			At: start + 1, Boot: ^hub.Boot(0), Number: 1<<63 - 1,
+			Info: `{ "name":"Ann\u0000" }`, Payload: []byte(" {\"a\" : 1.0, \"a\":1e400, \"b\": \"\\ud800\\u0000\"}\n"),
 			Change: message.Change{Kind: message.Edit, Rev: 7}, Key: "k", Except: message.Except{ConnID: "c", Session: "s", Member: "m"},
 		},
 		{MID: "null", Channel: "everything", Type: "t", Position: at(2), Payload: []byte("null")},

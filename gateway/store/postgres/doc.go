@@ -72,15 +72,17 @@
 //   - conn.go runs statements, and arguments.go numbers their arguments. functions.go and
 //     names.go make frequent ones cheaper.
 //   - shared.go lets reads that wait for a connection share a round trip.
-//   - url.go parses the URL, errors.go explains failures, and probe.go has the health checks.
+//   - url.go parses the URL, and dialects.go translates those of other drivers.
+//   - errors.go explains failures, and probe.go has the health checks.
 //   - newurl.go tries a changed URL before it replaces the working one.
+//   - standby.go makes a repeated write wait for a synchronous standby.
 //   - unchanged.go saves polls while nothing is committed.
 //   - blocked.go finds the session that holds up a write.
 //
 // Tables:
 //
-//   - schema.go lists the migrations, and prepare.go runs them. Most of their SQL is in the file of
-//     its topic, such as about.go for the column that reactions and replies use.
+//   - schema.go lists the migrations, whose SQL is mostly in the file of its topic. script.go has
+//     the statement that runs them, and prepare.go calls it. indexes.go builds indexes later.
 //   - routines.go lists the SQL functions, such as those in publish.go and members.go.
 //   - admit.go refuses empty tables while other gateways have data.
 //
@@ -89,16 +91,20 @@
 //   - write.go stores batches, and writeone.go those of one message. progress.go detects lost
 //     ones, and metrics.go counts the losses.
 //   - keys.go gives copies one row, erase.go deletes messages, and open.go finds open ones.
+//   - late.go finds the first attempt of a late retry.
 //   - load.go, page.go and related.go read messages, and row.go converts rows to messages.
 //   - hints.go adds hints to a write, and deletes outdated ones.
 //   - expire.go deletes old messages. retention.go delays a shorter keep, and shortening.go warns
 //     of it.
 //   - outbox.go reads the outbox, backlog.go lets its channels take turns, and outboxwaits.go waits
 //     until rows have left it.
+//   - webhooks.go keeps the webhook events of a gateway that has stopped.
 //
 // Rooms:
 //
 //   - memberships.go has the members of channels, and changes.go reads who was added or removed.
+//   - outcomes.go repeats the removals and roles that a failover has lost.
+//   - renewals.go stores whose earlier tokens are refused.
 //   - reads.go has read positions and unread counts, inbox.go lists a member's rooms, and
 //     notices.go queues notices.
 //   - mentions.go adds and clears mentions, and mentionlists.go counts and lists them.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // By returns up to limit messages of a sender without their payloads, in any order, also deleted
@@ -43,7 +43,7 @@ func (db *DB) DeleteIn(ctx context.Context, channel string, list []message.Messa
 }
 
 // Delete applies deletions and erasures to the messages that are stored, and ignores the others.
-// Repeating it writes nothing.
+// Repeating it changes no row.
 func (db *DB) Delete(ctx context.Context, list []message.Message) error {
 	return db.chores.use(ctx, "deleting messages", func(c *conn) error { return c.delete(ctx, list, "") })
 }
@@ -172,5 +172,5 @@ func (c *conn) delete(ctx context.Context, list []message.Message, sender string
 		erases = append(erases, m.Change.Kind == message.Erase)
 		extra = append(extra, extraOf(m))
 	}
-	return c.exec(ctx, update, mid, channel, rev, erases, extra, sender)
+	return c.queryDurably(ctx, update, []any{mid, channel, rev, erases, extra, sender}, nil, nil)
 }

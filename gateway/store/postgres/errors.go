@@ -158,6 +158,9 @@ func explainURL(err error) error {
 			return invalidURL(cause)
 		}
 	}
+	if strings.Contains(err.Error(), "key/value separator") {
+		return invalidURL(malformedParam)
+	}
 	if strings.Contains(err.Error(), "unable to add CA") {
 		return failf(ErrURL, "invalid CA of the database: must be certificates in PEM format")
 	}

@@ -49,8 +49,8 @@ const (
 	// expireRows is how many messages a step checks. It deletes up to twice as many rows, which
 	// include hints and the parts of long payloads.
 	expireRows = 5000
-	// changesAge is how long the tables changes and erasures keep a row. Only clients that resume
-	// need to know where a change was logged.
+	// changesAge is how long the table changes keeps a row. Only clients that resume need to know
+	// where a change was logged.
 	changesAge = 48 * time.Hour
 	// expireReads is how many read positions a call of [DB.ExpireReads] checks. They outlast their
 	// messages by readsDelay, so that no message counts as unread just before its deletion.
@@ -252,7 +252,9 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 		), copies AS (
 			DELETE FROM starling.copies WHERE at < (SELECT min(at) - interval '1 hour' FROM starling.messages)
 		), erasures AS (
-			DELETE FROM starling.erasures WHERE at < $1
+			DELETE FROM starling.erasures WHERE at < $5
+		), webhook_events AS ( -- no gateway with a webhook has come for them
+			DELETE FROM starling.webhook_events WHERE at < now() - interval '7 days'
 		), changes AS (
 			DELETE FROM starling.changes WHERE ctid = ANY (ARRAY(
 				SELECT ctid FROM starling.changes WHERE at < $1 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
@@ -261,21 +263,24 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 				SELECT ctid FROM starling.keys WHERE at < $4 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
 		) SELECT $2 IN ((SELECT count(*) FROM changes), (SELECT count(*) FROM keys))`
 	now := e.db.cfg.Now() // not the database's clock: the times in these rows come from gateways
-	args := []any{now.Add(-changesAge), e.rows, now, now.Add(-keysAge)}
+	args := []any{now.Add(-changesAge), e.rows, now, now.Add(-keysAge), now.Add(-LateRetries)}
 	err = e.query(ctx, remove, args, []any{&more}, nil)
 	return more, err
 }
 
 // ExpireReads deletes read positions that are so old that [DB.ExpireMessages] has deleted all
-// messages up to them. One call only takes a short step. Pass a zero Read at first, and then the
-// result of the previous call, until that is zero again.
+// messages up to them, unless a mark depends on them: see [markColumn]. One call only takes a short
+// step. Pass a zero Read at first, and then the result of the previous call, until that is zero
+// again.
 func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Read, err error) {
 	const (
 		some = `SELECT member, channel, at FROM starling.reads WHERE (member, channel) > ($1, $2)
 			ORDER BY member, channel LIMIT $3`
 		remove = `DELETE FROM starling.reads r
 			USING unnest($1::text[], $2::text[], $3::timestamptz[]) old(member, channel, before)
-			WHERE r.member = ANY (ARRAY[old.member]) AND r.channel = old.channel AND r.at < old.before`
+			WHERE r.member = ANY (ARRAY[old.member]) AND r.channel = old.channel AND r.at < old.before
+				AND (SELECT marked_unread_at FROM starling.memberships s
+					WHERE s.channel = r.channel AND s.member = r.member) IS NULL`
 	)
 	checked, isLast := 0, false
 	step := func(c *conn, p *policy, rows int) error {

@@ -1,5 +1,7 @@
 package postgres
 
+import "time"
+
 // AllOutboxRows is the statement with which the outbox begins.
 const AllOutboxRows = allOutboxRows
 
@@ -20,3 +22,14 @@ func SweepOf(table int) *HintSweep { return &HintSweep{table: table} }
 
 // Abandon acts as if the reservation of a file had timed out.
 func (db *DB) Abandon(id string) { db.abandoned.add(id, db.cfg.Now().Add(-2*lateCommit)) }
+
+// Migrations returns the SQL of each migration.
+func Migrations() (list []string) {
+	for _, m := range migrations() {
+		list = append(list, m.sql)
+	}
+	return list
+}
+
+// SetPatience replaces the time after which a statement without a deadline is reported.
+func (db *DB) SetPatience(d time.Duration) { db.patience = d }

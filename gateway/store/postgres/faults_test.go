@@ -19,7 +19,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -226,6 +226,18 @@ func proxy(t *testing.T, server *postgrestest.Server, rewrite func(sql string) s
 // countingProxy is a [proxy] that also counts round trips.
 func countingProxy(t *testing.T, server *postgrestest.Server, rewrite func(string) string, trips *atomic.Int64) string {
 	t.Helper()
+	return observingProxy(t, server, func() observer { return observer{rewrite, func() { trips.Add(1) }} })
+}
+
+// An observer sees the statements and round trips of one connection.
+type observer struct {
+	rewrite   func(sql string) string
+	roundTrip func()
+}
+
+// observingProxy is a [proxy] with an observer for each connection.
+func observingProxy(t *testing.T, server *postgrestest.Server, newObserver func() observer) string {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	var running sync.WaitGroup
@@ -238,18 +250,18 @@ func countingProxy(t *testing.T, server *postgrestest.Server, rewrite func(strin
 		}
 		defer conn.Close()
 		running.Go(func() { _, _ = io.Copy(client, conn); _ = client.Close() })
-		in := pgproto3.NewBackend(client, client)
+		in, o := pgproto3.NewBackend(client, client), newObserver()
 		for m, err := in.ReceiveStartupMessage(); err == nil; m, err = in.Receive() {
 			switch m := m.(type) {
 			case *pgproto3.StartupMessage:
 				_ = in.SetAuthType(pgproto3.AuthTypeSASLContinue) // passes authentication on unchanged
 			case *pgproto3.Query:
-				m.String = rewrite(m.String)
-				trips.Add(1)
+				m.String = o.rewrite(m.String)
+				o.roundTrip()
 			case *pgproto3.Sync:
-				trips.Add(1)
+				o.roundTrip()
 			case *pgproto3.Parse:
-				m.Query = rewrite(m.Query)
+				m.Query = o.rewrite(m.Query)
 			}
 			encoded, _ := m.Encode(nil)
 			_, _ = conn.Write(encoded)

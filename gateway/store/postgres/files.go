@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 )
 
@@ -121,10 +122,12 @@ func (c *conn) oneRow(ctx context.Context, sql string, args named, into ...any) 
 	found := false
 	err := c.query(ctx, sql, []any{args}, into, func() { found = true })
 	if err == nil && !found {
-		return failf(ErrUnknown, "the file is gone, or has another upload")
+		return errNoRow()
 	}
 	return err
 }
+
+func errNoRow() error { return failf(ErrUnknown, "the file is gone, or has another upload") }
 
 // BeginPut returns a file with a new attempt. If the file is complete or gone, or has had
 // [MaxAttempts], the error is [ErrUnknown].
@@ -154,18 +157,36 @@ const putPartSQL = `WITH latest AS MATERIALIZED (
 // ErrOtherBytes means that an earlier attempt has stored a part with other bytes.
 var ErrOtherBytes = errors.New("the part has other bytes")
 
-// PutPart stores the part n of a file, counting from 0, unless an earlier attempt has. The error
-// can be [ErrOtherBytes], or [ErrUnknown] if the file is gone or has a later attempt. After any
-// error, it may still read the bytes.
-func (db *DB) PutPart(ctx context.Context, f *File, n int, bytes []byte) error {
-	isStored := false
+// PutParts stores parts of a file in one round trip, unless an earlier attempt has. first is the
+// number of the first one, counting from 0. It calls take once it has a connection. The error can
+// be [ErrOtherBytes], or [ErrUnknown] if the file is gone or has a later attempt. After any error,
+// it may still read the bytes.
+func (db *DB) PutParts(ctx context.Context, f *File, first int, take func() [][]byte) error {
+	take = sync.OnceValue(take)
+	var (
+		isStored, hasOtherBytes bool
+		list                    []statement
+		answers                 int
+	)
 	err := db.files.use(ctx, "storing a file", func(c *conn) error {
-		return c.oneRow(ctx, putPartSQL, named{"id": f.ID, "attempt": f.Attempt, "n": n, "bytes": bytes}, &isStored)
+		list = nil
+		for i, bytes := range take() {
+			list = append(list, statement{
+				sql: putPartSQL, args: []any{named{"id": f.ID, "attempt": f.Attempt, "n": first + i, "bytes": bytes}},
+				into: []any{&isStored}, each: func() { answers, hasOtherBytes = answers+1, hasOtherBytes || !isStored },
+			})
+		}
+		return c.queryAll(ctx, list...)
 	})
-	if err == nil && !isStored {
+	switch {
+	case err != nil:
+		return err
+	case answers < len(list):
+		return errNoRow()
+	case hasOtherBytes:
 		return ErrOtherBytes
 	}
-	return err
+	return nil
 }
 
 // CompletePut stores a file's type, after which its bytes never change. The error is [ErrUnknown]
@@ -179,12 +200,26 @@ func (db *DB) CompletePut(ctx context.Context, f *File) error {
 	})
 }
 
-const findPartSQL = `SELECT bytes FROM starling.file_parts WHERE id = @id AND n = @n`
+const findPartsSQL = `SELECT n, bytes FROM starling.file_parts
+	WHERE id = @id AND n >= @first AND n < @end ORDER BY id, n`
 
-// Part returns the part n of a file. If it is gone, the error is [ErrUnknown].
-func (db *DB) Part(ctx context.Context, id string, n int) (bytes []byte, err error) {
+// Parts returns up to count consecutive parts of a file, from the number first on. If that part is
+// gone, the error is [ErrUnknown].
+func (db *DB) Parts(ctx context.Context, id string, first, count int) (parts [][]byte, err error) {
+	var (
+		n     int
+		bytes []byte
+	)
 	err = db.files.use(ctx, "reading a file", func(c *conn) error {
-		return c.oneRow(ctx, findPartSQL, named{"id": id, "n": n}, &bytes)
+		args := []any{named{"id": id, "first": first, "end": first + count}}
+		return c.query(ctx, findPartsSQL, args, []any{&n, &bytes}, func() {
+			if n == first+len(parts) {
+				parts = append(parts, bytes)
+			}
+		})
 	})
-	return bytes, err
+	if err == nil && parts == nil {
+		err = errNoRow()
+	}
+	return parts, err
 }

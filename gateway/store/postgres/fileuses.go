@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/worker"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // addUsesSQL takes pairs of a message and a file. It skips those that [File.IsListedBy] would

@@ -50,6 +50,7 @@ func frequent() []function {
 		{"has_batch", hasBatchSQL(), ""},
 		{"written", writtenSQL(), ""},
 		{"find", findSQL(), ""},
+		{"originals", originalsSQL(), ""},
 		{"last_changes", lastChangesSQL(), ""},
 		{"other_ids", otherIDsSQL(), ""},
 		{"count_related", countRelatedSQL(), ""},
@@ -83,12 +84,12 @@ func frequent() []function {
 
 // texts has the SQL of the reads that a crowd repeats. Joining it each time would cost kilobytes.
 type texts struct {
-	hasBatch, written, find, countRelated string
-	pages                                 map[pageKind]string
+	hasBatch, written, find, originals, countRelated string
+	pages                                            map[pageKind]string
 }
 
 func newTexts() texts {
-	t := texts{hasBatchSQL(), writtenSQL(), findSQL(), countRelatedSQL(), make(map[pageKind]string)}
+	t := texts{hasBatchSQL(), writtenSQL(), findSQL(), originalsSQL(), countRelatedSQL(), make(map[pageKind]string)}
 	for _, kind := range pageKinds() {
 		t.pages[kind] = kind.sql()
 	}
@@ -138,20 +139,20 @@ func (fs *functions) define(schema string) {
 
 // run calls send with the statements, which use their functions if possible. If one turns out to be
 // missing, send is called again with the plain SQL. So send must run a transaction of its own. If
-// an earlier statement than the last has a callback for its rows, run returns the error instead.
+// a statement before the last call has a callback for its rows, run returns the error instead.
 func (fs *functions) run(list []statement, send func(list ...statement) error) error {
-	short, hasCalls := slices.Clone(list), false
+	short, lastCall := slices.Clone(list), -1
 	for i, s := range list {
 		if call, ok := fs.calls[s.sql]; ok && fs.exist.Load() {
-			short[i].sql, hasCalls = call, true
+			short[i].sql, lastCall = call, i
 		}
 	}
 	err := send(short...)
-	if !hasCalls || !isUncallable(err) {
+	if lastCall < 0 || !isUncallable(err) {
 		return err
 	}
 	fs.exist.Store(false)
-	if slices.ContainsFunc(list[:len(list)-1], func(s statement) bool { return s.each != nil }) {
+	if slices.ContainsFunc(list[:lastCall], func(s statement) bool { return s.each != nil }) {
 		return err
 	}
 	return send(list...)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // maxRooms limits the channels that are read for a member. Only rows that were inserted without
@@ -80,7 +80,6 @@ type InboxQuery struct {
 // An Entry is a membership with the state of its channel.
 type Entry struct {
 	Member
-	IsHidden bool
 	// RoomData is JSON, or nil.
 	RoomData []byte
 	// At is the time of the last message, or of the membership if that is later, in Unix milliseconds.
@@ -108,7 +107,7 @@ func (r *row) intoPreview() []any {
 		(*[]byte)(&m.Payload))
 }
 
-const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, m.muted, m.is_hidden, m.caught_up,
+const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, ` + stateNames + `, m.caught_up,
 		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned, (
 			SELECT true FROM (SELECT q.member, m.channel, m.since, m.muted) s, ` + mayBeUnread + ` LIMIT 1) IS true,
 		(SELECT data FROM starling.room_data d WHERE d.channel = m.channel)
@@ -117,7 +116,7 @@ const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, m.muted, m.
 		SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
 			SELECT s.*, greatest(s.since, m.at) AS ts, m.*
 			FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
-				SELECT channel, since, role, data, muted, caught_up, hidden_until, ` + isHidden + ` is_hidden
+				SELECT channel, since, role, data, caught_up, hidden_until, ` + stateColumns + `
 				FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 			) s LEFT JOIN LATERAL (
 				SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM starling.messages m
@@ -169,7 +168,7 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 		n       int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
-	into := slices.Concat([]any{&n}, e.into(), []any{&e.IsHidden, (*millis)(&e.Read.CaughtUp)},
+	into := slices.Concat([]any{&n}, e.into(), intoState(&e.State), []any{(*millis)(&e.Read.CaughtUp)},
 		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
 		[]any{&e.Unread, &e.Scanned, &e.MayHaveMentions, &e.RoomData})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
@@ -200,20 +199,23 @@ const (
 		WITH ORDINALITY c (channel, at, boot, number, n)`
 )
 
-// totalsSQL counts like [countRange], but stops at the query's limit.
+// totalsSQL counts like [countRange], but stops at the query's limit. A room that is marked as
+// unread counts at least once, unless the query has a further position than the table.
 const totalsSQL = `SELECT ARRAY(
 		SELECT c.n - 1 FROM ` + channelsOfTotal + `, LATERAL (
-			SELECT member, channel, caught_up FROM starling.memberships s
+			SELECT member, channel, caught_up, ` + isMarkedUnread + ` AS is_marked FROM starling.memberships s
 			WHERE s.member = q.member AND s.channel = c.channel AND NOT muted AND NOT ` + isHidden + ` LIMIT 1
-		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
-			SELECT FROM (
+		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true LEFT JOIN LATERAL (
+			SELECT true AS found FROM (
 				SELECT sender FROM starling.messages m
 				WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at >= greatest(c.at, r.at, s.caught_up + interval '1 ms')
 					AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 						AND (m.at, m.boot, m.number) > (c.at, c.boot, c.number)) IS NOT false
 					AND ` + newestMain + ` LIMIT ` + countScan + `
 			) m WHERE sender IS DISTINCT FROM q.member LIMIT @per_channel
-		) unread LIMIT q.most
+		) unread ON true
+		WHERE found OR is_marked AND coalesce((c.at, c.boot, c.number) <= (r.at, r.boot, r.number), c.at = 'epoch')
+		LIMIT q.most
 	) FROM ` + totalQueries
 
 // Totals returns a list for each query, with the index of a channel for each unread message. With

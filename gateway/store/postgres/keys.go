@@ -8,8 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
@@ -78,7 +77,7 @@ func (c *conn) noteLateCopies(ctx context.Context, versions []*message.Message) 
 		first = cmp.Or(first, m.At)
 		last = m.At
 		for _, key := range [...]string{m.Key, dedupe.ErasedKey(m.From, m.Key)} {
-			keys = append(keys, codec.AppendText([]byte{extraVersion}, key))
+			keys = append(keys, keyPrefix(key))
 		}
 	}
 	if len(late) == 0 {

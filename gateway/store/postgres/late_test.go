@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -102,7 +102,7 @@ func testLateErasure(t *testing.T, s *store) {
 		"dan": func(ctx context.Context, db *postgres.DB) error { return db.NoteErasure(ctx, "dan", erased) },
 	} {
 		arrive := s.hang(t, "reads WHERE member", erase)
-		read := postgres.Read{Member: member, Channel: "c", MID: "m", Position: message.Position{At: start, Boot: 1, Number: 1}}
+		read := postgres.Read{Member: member, Channel: "c", MID: "m", At: start, Boot: 1, Number: 1}
 		_, err := s.SaveReads(t.Context(), []postgres.Read{read})
 		require.NoError(t, err)
 		arrive()

@@ -39,6 +39,7 @@ const addMemberFunction = `
 	SET enable_bitmapscan = off SET jit = off AS $function$
 	DECLARE
 		who CONSTANT text COLLATE "C" := member;
+		began CONSTANT timestamptz := clock_timestamp();
 		total bigint;
 		valid bigint;
 		latest bigint;
@@ -47,6 +48,7 @@ const addMemberFunction = `
 		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
 		INSERT INTO starling.memberships (channel, member) VALUES ($1, $2) ON CONFLICT DO NOTHING;
 		IF NOT FOUND THEN
+			INSERT INTO starling.membership_log (channel, member, kind, at) VALUES ($1, $2, 'add', began);
 			RETURN false;
 		END IF;
 		FOR attempt IN 1..2 LOOP
@@ -91,14 +93,14 @@ const addMemberFunction = `
 const removeMemberFunction = `
 	CREATE OR REPLACE FUNCTION starling.remove_member(channel text, member text) RETURNS boolean
 	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $function$
+	DECLARE
+		existed boolean;
 	BEGIN
 		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
 		FOR attempt IN 1..2 LOOP
 			DELETE FROM starling.memberships m WHERE m.channel = $1 COLLATE "C" AND m.member = $2 COLLATE "C";
-			EXIT WHEN FOUND;
-			IF attempt = 2 THEN
-				RETURN false;
-			END IF;
+			existed := FOUND;
+			EXIT WHEN existed OR attempt = 2;
 			BEGIN
 				PERFORM pg_advisory_xact_lock_shared(` + membershipLock + `);
 				IF current_setting('transaction_isolation') IN ('repeatable read', 'serializable') THEN
@@ -108,6 +110,8 @@ const removeMemberFunction = `
 			EXCEPTION WHEN no_data_found OR integrity_constraint_violation OR raise_exception THEN
 			END;
 		END LOOP;
-		INSERT INTO starling.membership_changes (added, id, channel, member) VALUES (false, starling.next_change(), $1, $2);
-		RETURN true;
+		INSERT INTO starling.membership_log (channel, member, kind) VALUES ($1, $2, 'remove');
+		INSERT INTO starling.membership_changes (added, id, channel, member)
+		SELECT false, starling.next_change(), $1, $2 WHERE existed;
+		RETURN existed;
 	END $function$;`

@@ -12,6 +12,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // membershipTables create the memberships. Changes only say what to look at again, so they need no
@@ -71,30 +72,24 @@ func columnsOf(list []Membership) (channels, members []string) {
 func (db *DB) SetMember(ctx context.Context, m Membership, f MemberFields) (added bool, err error) {
 	if f.Role == nil && f.Data == nil && f.Muted == nil && !f.CaughtUp {
 		// A gateway that does not own the tables may have been granted only this function.
-		return db.changeMembership(ctx, m.Channel, `SELECT starling.add_member($1, $2)`, m.Channel, m.Member)
+		return db.decide(ctx, `SELECT starling.add_member($1, $2)`, m.Channel, m.Member)
 	}
 	// The subquery sees the table as it was before the call.
 	const set = `SELECT changed AND NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = $2)
 		FROM starling.set_member($1, $2, $3, nullif($4::text, ''), $5, $6) changed`
-	return db.changeMembership(ctx, m.Channel, set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
+	return db.decide(ctx, set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
 }
 
 // UpdateMember sets the fields of a membership, except CaughtUp, and reports whether it exists. It
 // never adds one.
 func (db *DB) UpdateMember(ctx context.Context, m Membership, f MemberFields) (exists bool, err error) {
 	const update = `SELECT starling.update_member($1, $2, $3, nullif($4::text, ''), $5) IS NOT NULL`
-	return db.changeMembership(ctx, m.Channel, update, m.Channel, m.Member, f.Role, string(f.Data), f.Muted)
+	return db.decide(ctx, update, m.Channel, m.Member, f.Role, string(f.Data), f.Muted)
 }
 
 // RemoveMember removes a membership, and reports whether it existed.
 func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
-	return db.changeMembership(ctx, m.Channel, `SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)
-}
-
-// SetPreferences mutes or hides a member's room, and reports whether the membership exists. Nil
-// leaves a setting as it is.
-func (db *DB) SetPreferences(ctx context.Context, m Membership, muted, hidden *bool) (exists bool, err error) {
-	return db.changeMembership(ctx, m.Member, setPreferencesSQL, m.Channel, m.Member, muted, hidden)
+	return db.decide(ctx, `SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)
 }
 
 // A change fails after changeTimeout. While other changes succeed, it may wait in the queue for
@@ -108,6 +103,8 @@ type changeRequest struct {
 	args []any
 	// first has statements that run before it, in the same transaction.
 	first []statement
+	// decides is set if it can add or remove the member, or set the role.
+	decides bool
 	// ended is closed once the caller has stopped waiting.
 	ended <-chan struct{}
 }
@@ -135,6 +132,11 @@ func (db *DB) newChanges() *fair.Batcher[changeRequest, attempt] {
 
 func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...any) (changed bool, err error) {
 	return db.change(ctx, owner, changeRequest{sql: sql, args: args})
+}
+
+// decide makes a change whose outcome is passed to [DB.OnOutcome].
+func (db *DB) decide(ctx context.Context, sql, channel, member string, more ...any) (changed bool, err error) {
+	return db.change(ctx, channel, changeRequest{sql: sql, args: append([]any{channel, member}, more...), decides: true})
 }
 
 // change holds no connection while a backend's transaction has locked the membership, so that other
@@ -175,11 +177,16 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	)
 	var result attempt
 	request := list[0]
-	change := statement{sql: request.sql, args: request.args, into: []any{&result.changed}}
+	change := []statement{{sql: request.sql, args: request.args, into: []any{&result.changed}}, {sql: awaitStandby}}
+	var o Change
+	if request.decides {
+		into := []any{&o.Channel, &o.Member, &o.Role, &o.At, &o.Added}
+		change = append(change, statement{sql: outcomeSQL, args: request.membership(), into: into})
+	}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
 		defer c.rollBack(ctx)
 		locking := []statement{{sql: impatient}, {sql: lock, args: request.membership()}}
-		err := c.begin(ctx, slices.Concat(locking, request.first, []statement{change})...)
+		err := c.begin(ctx, slices.Concat(locking, request.first, change)...)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		if ok && answer.Code == "54000" { // program_limit_exceeded
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
@@ -196,6 +203,9 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 			return c.exec(ctx, "COMMIT")
 		}
 	})
+	if err == nil && result.refusal == nil && o.At != 0 && db.OnOutcome != nil {
+		db.OnOutcome(o)
+	}
 	if result.isLocked || errors.Is(err, ErrTooManyMemberships) {
 		result.refusal, err = err, nil
 	}
@@ -221,16 +231,17 @@ func (db *DB) Roles(ctx context.Context, list []Membership) (rooms []Room, err e
 // A Member is a membership with its fields.
 type Member struct {
 	// Read has the member and the channel. Its MID is empty if the member has read nothing.
-	Read    Read
-	Role    string
-	Data    json.RawMessage
-	IsMuted bool
+	Read Read
+	Role string
+	Data json.RawMessage
+	// State is complete in an [Entry]. [DB.Members] only sets Muted, which backends can change.
+	State message.MemberState
 	// HiddenUntil is that of [Room]. Only [DB.Members] sets it.
 	HiddenUntil int64
 }
 
-// into returns where to scan [readColumns], role, data and muted.
-func (m *Member) into() []any { return append(m.Read.into(), &m.Role, (*[]byte)(&m.Data), &m.IsMuted) }
+// into returns where to scan [readColumns], role and data.
+func (m *Member) into() []any { return append(m.Read.into(), &m.Role, (*[]byte)(&m.Data)) }
 
 const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean THEN s.data END, s.muted AND $4, s.member,
 		CASE WHEN $4 THEN s.hidden_until END
@@ -243,7 +254,7 @@ const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean TH
 func (db *DB) Members(ctx context.Context, channel, after string, limit int, withPrivate bool) ([]Member, error) {
 	return share(ctx, db, "listing memberships", func(list *[]Member) read {
 		m := Member{Read: Read{Channel: channel}}
-		into := append(m.into(), &m.Read.Member, (*millis)(&m.HiddenUntil))
+		into := append(m.into(), &m.State.Muted, &m.Read.Member, (*millis)(&m.HiddenUntil))
 		args := []any{channel, after, limit, withPrivate}
 		members := statement{membersSQL, args, into, func() { *list = append(*list, m) }}
 		return read{statements: []statement{members}, rows: limit / 10} // few rooms have as many

@@ -17,12 +17,15 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// poll returns the next changes.
+// poll returns the next changes, without their outcomes.
 func poll(t *testing.T, feed *postgres.ChangeFeed) postgres.Changes {
 	t.Helper()
 	require.NoError(t, feed.Look(t.Context()))
 	changes, err := feed.Read(t.Context(), 1000)
 	require.NoError(t, err)
+	for i := range changes.List {
+		changes.List[i].Outcome = postgres.Outcome{}
+	}
 	return changes
 }
 
@@ -152,7 +155,7 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 	removal := func(member string) (blocks int) {
 		remove := func() { c.sql("SELECT $.remove_member('room', '" + member + "')") }
 		require.Less(t, c.blocks(remove), 50, "in a room of 50,000")
-		want := postgres.Change{Membership: postgres.Membership{Channel: "room", Member: member}}
+		want := postgres.Change{Channel: "room", Member: member}
 		return c.blocks(func() { require.Contains(t, poll(t, feed).List, want) })
 	}
 	c.sql("INSERT INTO $.memberships SELECT 'room', 'other-' || n FROM generate_series(1, 45000) n")

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // countMentionsSQL takes the arguments of [totalsSQL]. For each query, it returns the index of the

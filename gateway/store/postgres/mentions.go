@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // mentionTables is the twelfth migration. A mention copies since from its membership, so that it

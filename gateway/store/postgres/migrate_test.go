@@ -11,10 +11,9 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// Backends never queue behind a migration that waits for a gateway of an early release, or for
-// another backend's transaction.
+// Backends never queue behind a migration that waits for another backend's transaction.
 func testMigrationBlocksNobody(t *testing.T, server *postgrestest.Server) {
-	dump, err := os.ReadFile("testdata/format-2.sql")
+	dump, err := os.ReadFile("testdata/format-1.sql")
 	require.NoError(t, err)
 	server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
 	server.SQL(string(dump))
@@ -25,13 +24,8 @@ func testMigrationBlocksNobody(t *testing.T, server *postgrestest.Server) {
 	s, prepared := &store{a, server, cfg}, make(chan error, 1)
 	publish := func() { s.sql("BEGIN; SET LOCAL lock_timeout = 1; SELECT $.publish('c', 't', '1'); COMMIT") }
 
-	gateway := s.holdLock(t)
-	require.NoError(t, gateway("SELECT FROM $.outbox"))
 	long := s.begin(t, "SELECT $.publish('c', 't', '1')")
 	go func() { prepared <- a.Prepare(t.Context()) }()
-	eventually(t, func() bool { return len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
-	publish()
-	require.NoError(t, gateway("COMMIT"))
 	eventually(t, func() bool {
 		publish()
 		return len(prepared) > 0
@@ -54,7 +48,7 @@ func testUpdateKeepsGrants(t *testing.T, server *postgrestest.Server) {
 		format, grant string
 		want          []string
 	}{
-		{"2", "ALL FUNCTIONS IN SCHEMA starling TO backend", []string{"next_change 1", "note_old_messages 1", "publish 5", "words 1"}},
+		{"1", "ALL FUNCTIONS IN SCHEMA starling TO backend", []string{"next_change 1", "publish 5", "words 1"}},
 		{"7", "FUNCTION starling.remove_member TO backend", []string{"next_change 1", "remove_member 1", "words 1"}},
 		{"7", "FUNCTION starling.add_member TO PUBLIC", []string{"add_member 1", "next_change 1", "words 1"}},
 		{"10", "FUNCTION starling.add_member TO backend", []string{"add_member 1", "next_change 1", "words 1"}},

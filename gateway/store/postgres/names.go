@@ -9,8 +9,9 @@ import (
 )
 
 // A [function] saves the planning of its statement, but the server still parses and plans each call
-// of it, and the settings before that. A named prepared statement saves this, too. It belongs to a
-// session, so only connections that have a session to themselves use names.
+// of it, and the settings before that. A named prepared statement saves this, too, which is a
+// quarter of the server's CPU time for a write, and half for a small read. It belongs to a session,
+// so only connections that have a session to themselves use names.
 
 // ownSession is set in the custom data of such a connection.
 const ownSession = "own session"
@@ -26,7 +27,7 @@ func hasOwnSession(c *pgconn.PgConn, pid, version string) bool {
 // size of a table, such as the call of a [function].
 func (c *conn) hasStablePlan(sql string) bool {
 	switch sql {
-	case c.settings, countTablesSQL, formatSQL, lockOutbox, limitOutbox, snapshotSQL, unchangedSQL:
+	case c.settings, countTablesSQL, formatSQL, lockOutbox, limitOutbox, snapshotSQL, unchangedSQL, awaitStandby:
 		return true
 	default:
 		return strings.HasPrefix(sql, callPrefix)

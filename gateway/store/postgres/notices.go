@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // noticeTable has the notices that were not delivered yet, one per member and channel. Each is

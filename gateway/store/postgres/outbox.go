@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // outboxTables create what backends need to publish in a transaction of their own.
@@ -30,7 +30,7 @@ const (
 	outboxSettings = `, set_config('enable_seqscan', 'off', true), set_config('enable_hashjoin', 'off', true),
 		set_config('enable_mergejoin', 'off', true), set_config('max_parallel_workers_per_gather', '0', true)`
 
-	// lockOutbox takes the lock that gateways of the first release hold for five seconds at a time.
+	// lockOutbox lets one gateway read at a time. All releases must use the same number.
 	lockOutbox = `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 7236832785617907810)),
 		pg_current_snapshot()::text, ` + serverID
 	// limitOutbox sets the largest payload that starling.publish accepts. It also fails if the
@@ -324,6 +324,6 @@ func refArgs(ids []OutboxRef) []any {
 // DropFromOutbox deletes the row of a message that was published, if it is still in the outbox.
 func (db *DB) DropFromOutbox(ctx context.Context, mid string) error {
 	return db.readers.use(ctx, "deleting from the outbox", func(c *conn) error {
-		return c.exec(ctx, `DELETE FROM starling.outbox WHERE mid::text = $1`, mid)
+		return c.queryDurably(ctx, `DELETE FROM starling.outbox WHERE mid::text = $1`, []any{mid}, nil, nil)
 	})
 }

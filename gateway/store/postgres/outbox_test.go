@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -128,7 +128,7 @@ func testOutboxRowsTakeTurns(t *testing.T, s *store) {
 	s.take(t, o, 0)
 }
 
-// holdLock holds the lock as the gateways of the first release do.
+// holdLock holds the lock as another gateway does while it reads.
 func (s *store) holdLock(t *testing.T) (do func(sql string) error) {
 	t.Helper()
 	return s.begin(t, "SELECT pg_advisory_xact_lock(hashtextextended('$', 7236832785617907810))")
@@ -286,14 +286,14 @@ func testInfoAndAbout(t *testing.T, s *store) {
 		}
 		require.Equal(t, []string{"m", "m"}, []string{rows[i].About, m.About})
 	}
-	for _, none := range []string{"NULL, NULL", "'ann', NULL::jsonb", "NULL, 'null'", "'ann', info => NULL, about => NULL"} {
+	for _, none := range []string{"'ann', '[]'", "NULL, NULL", "'ann', NULL::jsonb", "NULL, 'null'", "'ann', info => NULL, about => NULL"} {
 		s.sql("SELECT $.publish('c', 't', '1', " + none + ")")
 		d := s.take(t, o, 1)[0]
 		require.Empty(t, string(d.Info)+d.About, none)
 	}
 	for arguments, want := range map[string]string{
 		`NULL, '{}'`:                    "info needs a sender",
-		`'ann', '[]'`:                   "info must be a JSON object",
+		`'ann', '[1]'`:                  "info must be a JSON object",
 		`'ann', '{x'`:                   "invalid input syntax for type json",
 		`'ann', repeat(' ', 1025)`:      "info has 1025 bytes, over the limit of 1024",
 		`'ann', NULL, ''`:               "about is empty",
@@ -301,6 +301,10 @@ func testInfoAndAbout(t *testing.T, s *store) {
 	} {
 		require.ErrorContains(t, s.begin(t, "")("SELECT $.publish('c', 't', '1', "+arguments+")"), want)
 	}
+	s.sql("UPDATE $.format SET message_bytes = 30000")
+	const nested = `SELECT $.publish('c', 't', repeat('[', %[1]d) || '{"\"[[\\": "]]"}' || repeat(']', %[1]d))`
+	require.NoError(t, s.begin(t, "")(fmt.Sprintf(nested, 9_999)))
+	require.ErrorContains(t, s.begin(t, "")(fmt.Sprintf(nested, 10_000)), "payload is nested 10001 levels deep")
 }
 
 // Clusters that share a database read their outboxes at the same time.

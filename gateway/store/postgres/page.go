@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // A Query selects a page of a channel's messages.

@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"strings"
-	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // A format says which migrations have run, and which cluster owns the tables.
@@ -116,21 +113,8 @@ func (db *DB) migrate(ctx context.Context, c *conn) error {
 	if err := f.check(db); !errors.Is(err, ErrNotPrepared) {
 		return err
 	}
-	if err := c.checkTables(ctx, f.version); err != nil {
-		return err
-	}
-	if f.tables > 0 && f.version == 0 { // from a dump without rows
-		if f.version, err = c.guessVersion(ctx); err != nil {
-			return err
-		}
-	}
-	if f.tables == 1 { // the first format has no owner
-		if err := c.checkUnused(ctx); err != nil {
-			return err
-		}
-	}
-	if err := c.update(ctx, f); err != nil {
-		return err
+	if err := c.exec(ctx, updateSQL(db.cfg.Schema, "", indexesOfNewTables())); err != nil {
+		return explainRefusal(err)
 	}
 	known := len(migrations())
 	if err := c.exec(ctx, claim, known, db.cfg.Cluster, db.cfg.Namespace); err != nil {
@@ -140,214 +124,16 @@ func (db *DB) migrate(ctx context.Context, c *conn) error {
 	return nil
 }
 
-// update creates the schema, or brings its functions and tables to this release's format.
-func (c *conn) update(ctx context.Context, f format) error {
+// explainRefusal keeps the text of an error that [updater] raises, which names the remedy.
+func explainRefusal(err error) error {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
 	switch {
-	case f.tables == 0:
-		return c.exec(ctx, creation(c.db.schema))
-	case f.version >= int64(len(migrations())): // a later release's functions must stay
-		return nil
-	}
-	if err := c.checkOwner(ctx, f.version); err != nil {
+	case !ok || answer.Routine != "exec_stmt_raise":
 		return err
-	}
-	if err := c.exec(ctx, locksSQL(c.db.schema, f.version)); err != nil {
-		return err
-	}
-	if err := c.replaceRoutines(ctx); err != nil {
-		return err
-	}
-	return c.exec(ctx, migrationsSQL(f.version))
-}
-
-// checkOwner returns an error if only another role could update the tables.
-func (c *conn) checkOwner(ctx context.Context, version int64) error {
-	const find = `SELECT pg_has_role(relowner, 'USAGE'), pg_get_userbyid(relowner)::text FROM pg_class
-		WHERE oid = 'starling.format'::regclass`
-	isOwn, owner := false, ""
-	if err := c.query(ctx, find, nil, []any{&isOwn, &owner}, nil); err != nil || isOwn {
-		return err
-	}
-	command := "starling schema"
-	if c.db.cfg.Schema != defaultSchema {
-		command += " --schema " + c.db.cfg.Schema
-	}
-	return lacksRights("schema %q has format %d, but this gateway needs %d, and cannot update the tables of role %q: "+
-		"run the SQL of `%s` as that role", c.db.cfg.Schema, version, len(migrations()), owner, command)
-}
-
-var (
-	// optionalTable matches CREATE TABLE IF NOT EXISTS statements. column matches a column in one.
-	optionalTable = regexp.MustCompile(`(?s)CREATE TABLE IF NOT EXISTS starling\.(\w+) (\(.*?\));`)
-	column        = regexp.MustCompile(`[(,]\s*([a-z_]+) [a-z]`)
-)
-
-// optionalColumns returns the columns of the tables that migrations only create if they are
-// missing, and the table of each.
-func optionalColumns(sql string) (tables, columns []string) {
-	for _, table := range optionalTable.FindAllStringSubmatch(sql, -1) {
-		for _, match := range column.FindAllStringSubmatch(table[2], -1) {
-			tables, columns = append(tables, table[1]), append(columns, match[1])
-		}
-	}
-	return tables, columns
-}
-
-// foreignTablesSQL lists the tables that exist, but lack one of their [optionalColumns].
-const foreignTablesSQL = `SELECT coalesce(string_agg(DISTINCT name, ', '), '')
-	FROM unnest($2::text[], $3::text[]) own(name, col)
-	JOIN pg_class c ON relname = name JOIN pg_namespace n ON n.oid = relnamespace
-	WHERE nspname = $1 AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = col)`
-
-// checkTables returns an error if the app has a table with a name that a pending migration uses,
-// such as its own "memberships". The migration would adopt it, and gateways would delete its rows.
-func (c *conn) checkTables(ctx context.Context, version int64) error {
-	missing := migrations()[min(int(version), len(migrations())):]
-	tables, columns := optionalColumns(strings.Join(missing, "\n"))
-	names := ""
-	err := c.query(ctx, foreignTablesSQL, []any{c.db.cfg.Schema, tables, columns}, []any{&names}, nil)
-	if err != nil || names == "" {
-		return err
-	}
-	return failf(ErrOther, "schema %q already has a table that Starling needs, but has not created (%s): "+
-		"choose another storage.postgres.schema, or move that table", c.db.cfg.Schema, names)
-}
-
-// checkUnused returns an error if this DB has ever seen gateways of the first release use the
-// tables. They may belong to a cluster of the same name in another namespace, which a claim would
-// lock out when it stops for its own upgrade. One of them holds the outbox's lock at all times,
-// except for moments between two turns.
-func (c *conn) checkUnused(ctx context.Context) error {
-	const (
-		looks, pause = 5, 100 * time.Millisecond
-		isLocked     = `SELECT EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1
-			AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-			AND (classid::bigint << 32 | objid::bigint) = hashtextextended($1, 7236832785617907810))`
-	)
-	for range looks {
-		isUsed := false
-		if err := c.query(ctx, isLocked, []any{c.db.schema}, []any{&isUsed}, nil); err != nil {
-			return err
-		}
-		if isUsed || c.db.isContested.Load() {
-			c.db.isContested.Store(true)
-			return failf(ErrCluster, "schema %q was in use by gateways of an earlier release, perhaps in another "+
-				"namespace: choose another storage.postgres.schema. To take over its messages instead, "+
-				"stop those gateways, and then restart this one", c.db.cfg.Schema)
-		}
-		sleep.For(ctx, pause)
-	}
-	return nil
-}
-
-// guessVersionSQL lists a column of each of the first seven migrations. Later ones leave a comment.
-const guessVersionSQL = `SELECT greatest(count(*),
-		max(substring(obj_description(c.oid, 'pg_class') FROM '^Format ([0-9]{1,9})$')::bigint))
-	FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-	JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1
-	AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about', 'memberships.member',
-		'notices.member', 'keys.hash', 'retention.due')`
-
-// guessVersion returns how many migrations the tables show. Repeating one would need their owner's
-// rights, and block the backends.
-func (c *conn) guessVersion(ctx context.Context) (version int64, err error) {
-	err = c.query(ctx, guessVersionSQL, []any{c.db.cfg.Schema}, []any{&version}, nil)
-	return version, err
-}
-
-// locksSQL returns the statements that must precede the migrations after a format, if any. schema
-// is quoted.
-func locksSQL(schema string, version int64) string {
-	switch {
-	case version < aboutFormat:
-		// Gateways of early releases read the outbox for five seconds at a time.
-		const gateways = `SET LOCAL lock_timeout = 0;
-		SELECT FROM pg_advisory_xact_lock(hashtextextended('%s', 7236832785617907810));`
-		return fmt.Sprintf(gateways, schema) + lockTables("messages", "outbox")
-	case version > aboutFormat && version < roomsFormat:
-		return lockTables("memberships", "membership_changes")
-	default:
-		return ""
-	}
-}
-
-// lockTables returns statements that lock two tables. Backends queue behind a request for these
-// locks, so they first wait for everything that could hold them for long, and block nobody
-// meanwhile: for autovacuum, and for up to a second for other transactions.
-func lockTables(first, second string) string {
-	const lock = `SET LOCAL lock_timeout = '2s';
-		LOCK starling.%[1]s, starling.%[2]s IN SHARE UPDATE EXCLUSIVE MODE;
-		DO $do$
-		DECLARE
-			users CONSTANT text[] := ARRAY(SELECT virtualtransaction FROM pg_locks
-				WHERE relation IN ('starling.%[1]s'::regclass, 'starling.%[2]s'::regclass) AND granted
-					AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-					AND pid IS DISTINCT FROM pg_backend_pid());
-		BEGIN
-			FOR i IN 1..50 LOOP
-				IF NOT EXISTS (SELECT FROM pg_locks WHERE virtualtransaction = ANY (users)) THEN
-					RETURN;
-				END IF;
-				PERFORM pg_sleep(0.02);
-			END LOOP;
-			RAISE lock_not_available USING MESSAGE = 'cannot add columns to the tables %[1]s and %[2]s';
-		END $do$;
-		SET LOCAL lock_timeout = '400ms';
-		LOCK starling.%[1]s, starling.%[2]s`
-	return fmt.Sprintf(lock, first, second)
-}
-
-// buildPause is the time between a failed build of an index and the next one.
-const buildPause = 10 * time.Minute
-
-// buildIndexes builds the functions and indexes that are missing, in the background, unless it is
-// doing so already. Only the gateway that deletes old messages calls it, because two builds can
-// deadlock.
-func (db *DB) buildIndexes() {
-	if !db.building.CompareAndSwap(false, true) {
-		return
-	}
-	db.pool.background(func(ctx context.Context) {
-		defer db.building.Store(false)
-		_ = db.builder.use(ctx, "creating functions", func(c *conn) error { // the next call tries again
-			c.createFunctions(ctx)
-			return nil
-		})
-		for _, i := range indexes() {
-			err := db.builder.use(ctx, "building an index", func(c *conn) error { return c.build(ctx, i) })
-			if err != nil && ctx.Err() == nil {
-				db.cfg.Logger.Warn("archive index not built", "index", i.name, "error", err)
-				sleep.For(ctx, buildPause)
-			}
-		}
-	})
-}
-
-// build builds an index without blocking writes. An interrupted build leaves an invalid index.
-func (c *conn) build(ctx context.Context, i index) error {
-	const state = `SELECT EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass($1) AND indisvalid)
-		OR EXISTS (SELECT FROM pg_stat_progress_create_index WHERE relid = to_regclass($2) AND datname = current_database())`
-	name, done := c.db.schema+"."+i.name, false
-	if err := c.query(ctx, state, []any{name, c.db.schema + "." + i.table}, []any{&done}, nil); err != nil || done {
-		return err
-	}
-	// These statements cannot be in a transaction, so the timeouts are changed for the session. As
-	// everything is sent at once, PgBouncer keeps the server connection until they are reset.
-	const setTimeouts = `SELECT set_config(name, %s, false) FROM pg_settings
-		WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout')`
-	p := c.link.PgConn().StartPipeline(ctx)
-	statements := [...]string{
-		fmt.Sprintf(setTimeouts, "'0'"), "DROP INDEX CONCURRENTLY IF EXISTS " + name,
-		c.db.sql(i.create(" CONCURRENTLY")), fmt.Sprintf(setTimeouts, "NULL"),
-	}
-	for _, sql := range statements {
-		p.SendQueryParams(sql, nil, nil, nil, nil)
-		p.SendPipelineSync()
-	}
-	err := p.Flush()
-	err = errors.Join(err, p.Close())
-	if err == nil {
-		c.db.cfg.Logger.Info("archive index built", "index", i.name)
+	case answer.Code == "42501":
+		return lacksRights("%s", answer.Message)
+	case answer.Code == "42P07":
+		return failf(ErrOther, "%s", answer.Message)
 	}
 	return err
 }

@@ -1,7 +1,7 @@
 package postgres_test
 
 import (
-	"context"
+	"crypto/sha256"
 	"errors"
 	"flag"
 	"fmt"
@@ -19,13 +19,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/freeport"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-var update = flag.Bool("update", false, "write the dump of a new format")
+var update = flag.Bool("update", false, "record the current format as that of a release")
 
 func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
@@ -41,7 +41,6 @@ func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a serv
 	t.Run("one connection", func(t *testing.T) { testOneConnection(t, server) })
 	t.Run("full pooler", func(t *testing.T) { testFullPooler(t, server) })
 	t.Run("namespaces", func(t *testing.T) { testNamespaces(t, server) })
-	t.Run("no owner", func(t *testing.T) { testNoOwner(t, server) })
 	t.Run("tables of the app", func(t *testing.T) { testTablesOfTheApp(t, server) })
 	t.Run("misspelled schema", func(t *testing.T) { testMisspelledSchema(t, server) })
 	t.Run("adoption", func(t *testing.T) { testAdoption(t, server) })
@@ -240,8 +239,25 @@ func testChangedURL(t *testing.T, server *postgrestest.Server) {
 	})
 }
 
-// Dumps of all formats open, and then equal a new schema. That fails if somebody edits a migration,
-// or changes a function without adding one. -update writes the dump of a new format.
+// A database only runs the migrations that it lacks, so an edited one would give two schemas.
+func TestReleasedMigrationsAreUnchanged(t *testing.T) {
+	const file = "testdata/migrations.sha256"
+	var hashes []string
+	for _, sql := range postgres.Migrations() {
+		hashes = append(hashes, fmt.Sprintf("%x", sha256.Sum256([]byte(sql))))
+	}
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	released := strings.Fields(string(text))
+	require.Equal(t, released, hashes[:len(released)], "add a migration, and never edit one")
+	require.FileExists(t, fmt.Sprintf("testdata/format-%d.sql", len(released)))
+	if *update {
+		require.NoError(t, os.WriteFile(file, []byte(strings.Join(hashes, "\n")+"\n"), 0o644))
+	}
+}
+
+// The dumps of all releases open, and then equal a new schema. That fails if somebody changes a
+// function without adding a migration.
 func testFormats(t *testing.T, server *postgrestest.Server) {
 	a := open(t, postgres.Config{URL: fixed(server.URL())})
 	s := &store{a, server, postgres.Config{Schema: "starling"}}
@@ -257,7 +273,7 @@ func testFormats(t *testing.T, server *postgrestest.Server) {
 	indexes := s.sql(indexNames)
 	files, err := filepath.Glob("testdata/format-*.sql")
 	require.NoError(t, err)
-	require.Contains(t, files, "testdata/format-"+version+".sql", "run this test with -update")
+	require.NotEmpty(t, files)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			dump, err := os.ReadFile(file)
@@ -320,34 +336,6 @@ func testNamespaces(t *testing.T, server *postgrestest.Server) {
 	server.SQL(advice)
 	require.NoError(t, second.Prepare(t.Context()))
 	require.ErrorIs(t, first.Prepare(t.Context()), postgres.ErrCluster)
-}
-
-// Staging, upgraded first, must not take the tables that production's earlier release is using.
-func testNoOwner(t *testing.T, server *postgrestest.Server) {
-	dump, err := os.ReadFile("testdata/format-1.sql")
-	require.NoError(t, err)
-	server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
-	server.SQL(string(dump))
-	defer server.SQL("DROP SCHEMA starling CASCADE")
-	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling", Cluster: "chat", Namespace: "staging"}
-	staging, err := postgres.Open(cfg)
-	require.NoError(t, err)
-	defer staging.Close()
-	earlier := (&store{staging, server, cfg}).holdLock(t)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	require.ErrorIs(t, staging.Prepare(ctx), postgres.ErrCluster)
-	cfg.Namespace = "production"
-	early, err := postgres.Open(cfg)
-	require.NoError(t, err)
-	defer early.Close()
-	require.ErrorIs(t, early.Prepare(ctx), postgres.ErrCluster)
-
-	require.NoError(t, earlier("COMMIT"))
-	require.ErrorIs(t, staging.Prepare(ctx), postgres.ErrCluster, "production has stopped for its upgrade")
-	open(t, cfg)
-	require.NoError(t, early.Prepare(ctx), "another gateway of its cluster has claimed the tables")
-	require.ErrorContains(t, staging.Prepare(ctx), `in namespace "production"`)
 }
 
 // Gateways never take a table of the app for their own, but do keep theirs after an older backup

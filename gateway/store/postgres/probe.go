@@ -53,7 +53,7 @@ var createTable = regexp.MustCompile(`CREATE TABLE (?:IF NOT EXISTS )?starling\.
 
 // tableNames returns the tables for memberships, or all others.
 func tableNames(ofMemberships bool) (names []string) {
-	for _, match := range createTable.FindAllStringSubmatch(strings.Join(migrations(), "\n"), -1) {
+	for _, match := range createTable.FindAllStringSubmatch(allMigrations(), -1) {
 		if strings.HasPrefix(match[1], "membership") == ofMemberships && !slices.Contains(names, match[1]) {
 			names = append(names, match[1])
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
@@ -175,4 +175,11 @@ func (db *DB) readWith(t Tail, written *[]string, rows int, list ...statement) r
 		list = slices.Insert(list, 0, statement{sql: db.texts.written, args: args, into: []any{written}})
 	}
 	return read{statements: list, rows: len(t.Messages) + rows, after: t.After}
+}
+
+// MarkIncomplete records that messages were not stored after the last batch, so that the next
+// history does not continue from there.
+func (db *DB) MarkIncomplete(ctx context.Context) error {
+	const mark = `UPDATE starling.progress SET clean = false WHERE n = (SELECT max(n) FROM starling.progress) AND clean`
+	return db.chores.use(ctx, "marking the archive as incomplete", func(c *conn) error { return c.exec(ctx, mark) })
 }

@@ -14,6 +14,8 @@ const publishFunction = `
 		limits CONSTANT int[] := ARRAY[200, 200, 200, 128];
 		size CONSTANT bigint := octet_length(payload);
 		most bigint;
+		brackets text;
+		levels bigint;
 		profile json;
 		new_mid text;
 	BEGIN
@@ -38,10 +40,22 @@ const publishFunction = `
 			RAISE invalid_parameter_value USING
 				MESSAGE = format('payload has %s bytes, over the limit of %s (spec.capacity.messageBytes)', size, most);
 		END IF;
+		-- PostgreSQL accepts more levels than gateways. Most payloads have too few brackets for that.
+		IF size > 20000 AND size - octet_length(translate(payload, '[{', '')) > 10000 THEN
+			brackets := regexp_replace(payload COLLATE "C", E'"(?:[^"\\\\]|\\\\.)*"|[^][{}"]+', '', 'g');
+			SELECT max(depth) INTO levels FROM (
+				SELECT sum(CASE WHEN c IN ('[', '{') THEN 1 ELSE -1 END) OVER (ORDER BY n) AS depth
+				FROM unnest(string_to_array(brackets, NULL)) WITH ORDINALITY AS b (c, n)
+			) AS depths;
+			IF levels > 10000 THEN
+				RAISE invalid_parameter_value USING
+					MESSAGE = format('payload is nested %s levels deep: must be at most 10000', levels);
+			END IF;
+		END IF;
 		IF octet_length(info) > 1024 THEN
 			RAISE invalid_parameter_value USING
 				MESSAGE = format('info has %s bytes, over the limit of 1024', octet_length(info));
-		ELSIF json_typeof(info::json) <> 'null' THEN
+		ELSIF json_typeof(info::json) <> 'null' AND info <> '[]' THEN -- PHP's empty object
 			profile := info::json;
 			IF json_typeof(profile) <> 'object' THEN
 				RAISE invalid_parameter_value USING MESSAGE = 'info must be a JSON object';

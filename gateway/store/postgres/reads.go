@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 const readTables = `
@@ -32,6 +32,9 @@ type Read struct {
 	// CaughtUp is the time up to which messages don't count as unread although the member has not read
 	// them, in Unix milliseconds, or 0. It belongs to the membership: see [MemberFields].
 	CaughtUp int64
+	// HasMark is set if the member has marked the room as unread, even if a further position has
+	// ended that. Only [DB.Reads] sets it.
+	HasMark bool
 }
 
 // UnreadAfter returns the position after which messages count as unread.
@@ -85,7 +88,7 @@ func (db *DB) SaveReads(ctx context.Context, list []Read) (further []Read, err e
 	args := []any{member, channel, mid, p.at, p.boot, p.number, millis(db.cfg.Now().UnixMilli())}
 	err = db.chores.use(ctx, "saving read positions", func(c *conn) error {
 		into := append(intoPosition(&r.Position), &r.Member, &r.Channel, &r.MID)
-		return c.query(ctx, saveReadsSQL(), args, into, func() { further = append(further, r) })
+		return c.queryDurably(ctx, saveReadsSQL(), args, into, func() { further = append(further, r) })
 	})
 	return further, err
 }
@@ -131,20 +134,22 @@ func lookUp[Q, A any](ctx context.Context, b *fair.Batcher[Q, A], owner string, 
 }
 
 // Reads returns how far a member has read channels, without those in which all messages are
-// unread. Concurrent calls share a query.
+// unread, unless they have a mark. Concurrent calls share a query.
 func (db *DB) Reads(ctx context.Context, member string, channels []string) ([]Read, error) {
 	questions := make([]Membership, len(channels))
 	for i, channel := range channels {
 		questions[i] = Membership{Channel: channel, Member: member}
 	}
 	list, err := lookUp(ctx, db.lookups.reads, member, questions)
-	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" && r.CaughtUp == 0 }), err
+	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" && r.CaughtUp == 0 && !r.HasMark }), err
 }
 
-const findReadsSQL = `SELECT ` + readColumns + `, s.member, s.channel,
-		(SELECT caught_up FROM starling.memberships m WHERE m.member = s.member AND m.channel = s.channel), n
+const findReadsSQL = `SELECT ` + readColumns + `, s.member, s.channel, m.caught_up, m.has_mark IS true, n
 	FROM unnest($1::text[], $2::text[]) WITH ORDINALITY s (member, channel, n)
-	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true`
+	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true LEFT JOIN LATERAL (
+		SELECT caught_up, marked_unread_at IS NOT NULL AS has_mark FROM starling.memberships m
+		WHERE m.member = s.member AND m.channel = s.channel LIMIT 1
+	) m ON true`
 
 func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, error) {
 	var (
@@ -157,7 +162,7 @@ func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, er
 	}
 	list := make([]Read, len(questions))
 	err := db.readers.use(ctx, "loading read positions", func(c *conn) error {
-		into := append(r.into(), &r.Member, &r.Channel, (*millis)(&r.CaughtUp), &n)
+		into := append(r.into(), &r.Member, &r.Channel, (*millis)(&r.CaughtUp), &r.HasMark, &n)
 		return c.query(ctx, findReadsSQL, []any{members, channels}, into, func() { list[n-1] = r })
 	})
 	return list, err
@@ -237,4 +242,26 @@ func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err 
 		return c.query(ctx, countSQL, args, into, func() { counts = append(counts, n) })
 	})
 	return counts, err
+}
+
+// FirstUnread returns the first message of a channel after a position that [DB.Count] would count,
+// or "". If types are given, it has one of them. It only looks at 1,000, including the member's
+// own.
+func (db *DB) FirstUnread(
+	ctx context.Context, member, channel string, types []string, after message.Position,
+) (mid string, err error) {
+	const first = `SELECT mid FROM (
+			SELECT mid, sender, type FROM starling.messages m WHERE channel = ANY (ARRAY[@channel]) AND at >= @at
+				AND ((at, boot, number) > (@at, @boot, @number)) IS true AND about IS NULL AND payload IS NOT NULL
+			ORDER BY channel, at, boot, number - 0 LIMIT ` + countScan + `
+		) m WHERE sender IS DISTINCT FROM @member AND (type = ANY (@types::text[]) OR @any::boolean) LIMIT 1`
+	after = cmp.Or(after, message.Position{At: -never})
+	args := []any{named{
+		"member": member, "channel": channel, "types": types, "any": len(types) == 0,
+		"at": millis(after.At), "boot": boot(after.Boot), "number": int64(after.Number),
+	}}
+	err = db.readers.use(ctx, "looking for the first unread message", func(c *conn) error {
+		return c.query(ctx, first, args, []any{&mid}, nil)
+	})
+	return mid, err
 }

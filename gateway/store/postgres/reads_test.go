@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -85,6 +85,9 @@ func testExpireReads(t *testing.T, s *store) {
 	list = append(list, postgres.Read{Member: "u1", Channel: "d", MID: "m", Position: recent},
 		postgres.Read{Member: "u1", Channel: "unlimited", MID: "m", Position: old})
 	s.saveReads(t, list)
+	s.sql("SELECT $.add_member('c', 'u1')") // whose mark needs the position
+	_, err := s.SetState(t.Context(), postgres.Membership{Channel: "c", Member: "u1"}, message.StateChange{MarkedUnread: new(true)})
+	require.NoError(t, err)
 	keep := keeps{"c": time.Second, "d": time.Second}.retention()
 	steps := 1
 	for after := (postgres.Read{}); ; steps++ {
@@ -97,7 +100,7 @@ func testExpireReads(t *testing.T, s *store) {
 	}
 	require.Equal(t, 3, steps)
 	left := s.sql("SELECT channel || ' ' || count(*) FROM $.reads GROUP BY channel ORDER BY 1")
-	require.Equal(t, []string{"d 1", "unlimited 1251"}, left)
+	require.Equal(t, []string{"c 1", "d 1", "unlimited 1251"}, left)
 }
 
 func (s *store) saveReads(t *testing.T, list []postgres.Read) {

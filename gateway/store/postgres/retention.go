@@ -2,7 +2,7 @@ package postgres
 
 import (
 	"context"
-	"crypto/md5" //nolint:gosec // names rules as earlier releases do
+	"crypto/md5" //nolint:gosec // the tables have these hashes
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -11,9 +11,8 @@ import (
 	"time"
 )
 
-// retentionTable has the rules that gateways have used lately: see [policy]. Gateways of earlier
-// releases would apply a shorter keep at once, so during a wait, a trigger only lets them use the
-// oldest rules.
+// retentionTable has the rules that gateways have used lately: see [policy]. The column warned is
+// unused.
 const retentionTable = `
 		CREATE TABLE IF NOT EXISTS starling.retention (
 			due timestamptz NOT NULL DEFAULT now(),
@@ -28,15 +27,11 @@ const retentionTable = `
 		COMMENT ON TABLE starling.retention IS 'History rules that gateways have used lately';
 		COMMENT ON COLUMN starling.retention.due IS 'When a shorter keep applies. Set it to now() to end the wait';`
 
+// awaitShorterKeepFunction does nothing. [retentionTable] needs it for a trigger that no statement
+// fires. Dropping that would need an exclusive lock, so an upgrade would fail during a backup.
 const awaitShorterKeepFunction = `
 		CREATE OR REPLACE FUNCTION starling.await_shorter_keep() RETURNS trigger
-		LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $function$
-		BEGIN
-			IF EXISTS (SELECT FROM starling.retention WHERE warned AND due > now() AND versions->0->>'hash' <> NEW.rules) THEN
-				RAISE 'a shorter keep waits until the time in the table retention';
-			END IF;
-			RETURN NEW;
-		END $function$;`
+		LANGUAGE plpgsql AS $function$ BEGIN RETURN NEW; END $function$;`
 
 const (
 	// keepWait is how long new rules must stay the same before the earlier ones stop counting.
@@ -62,7 +57,7 @@ type KeepRule struct {
 	Keep     time.Duration `json:"keep"`
 }
 
-// hash identifies the rules. Gateways of earlier releases write the same hash to the table expiry.
+// hash identifies the rules. Never change it: the wait for a shorter keep would start again.
 func (r Retention) hash() string {
 	var text []byte
 	for _, rule := range r.Rules {
@@ -224,8 +219,7 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 					WHERE r.latest = '' AND at < now() - interval '30 minutes' ORDER BY at LIMIT 1))`
 		// Without cursors, all old messages are checked again.
 		save = `WITH cursors AS (DELETE FROM starling.expiry WHERE keep > 0)
-			UPDATE starling.retention SET versions = $1::text::jsonb, latest = $2, due = $3, spared = 0,
-				warned = warned AND $4`
+			UPDATE starling.retention SET versions = $1::text::jsonb, latest = $2, due = $3, spared = 0`
 	)
 	var p policy
 	err := c.transaction(ctx, readCommittedMode, func() error {
@@ -242,8 +236,8 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 		own := version{Hash: r.hash(), Rules: r.Rules}
 		isChanged := p.use(own, earlier, time.UnixMilli(int64(now)), c.db.sawWait.Load())
 		if isChanged {
-			versions, _ := json.Marshal(p.versions) // never fails
-			if err := c.exec(ctx, save, string(versions), p.latest, p.due, p.isWaiting()); err != nil {
+			versions, _ := json.Marshal(p.versions) //nolint:errchkjson // never fails
+			if err := c.exec(ctx, save, string(versions), p.latest, p.due); err != nil {
 				return err
 			}
 		}

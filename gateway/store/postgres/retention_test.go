@@ -28,7 +28,7 @@ func rules(text string) postgres.Retention {
 	return r
 }
 
-// earlierRelease is what a gateway of ba286212 with the rule "chat:*" runs when its rules are new.
+// earlierRelease is what a gateway of ba286212 with the rule "chat:*" has left in the tables.
 func earlierRelease(hours int) string {
 	return fmt.Sprintf(`WITH old AS (DELETE FROM $.expiry) INSERT INTO $.expiry (keep, since, rules)
 		VALUES (%d, '-infinity', md5(E'["chat:*"] %dh0m0s\n'))`, time.Duration(hours)*time.Hour, hours)
@@ -62,6 +62,7 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 	const (
 		year      = "chat:*=8760"
 		typo      = "chat:*=87"
+		forever   = "chat:*=2000000"
 		warning   = `20: keep of "chat:*" is shortened from 8760h to 87h`
 		removed   = `0: keep of "chat:*" is removed, so new messages are not stored`
 		fill      = "fill"
@@ -118,6 +119,9 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 		"added in front":    {[]string{"*=8760", fill, typo + " *=8760"}, 30, warning},
 		"overlap":           {[]string{year, fill, "*:1=87 " + year}, 30, `20: keep of "*:1" becomes 87h`},
 		"keep is added":     {[]string{"chat:*=0", fill, typo}, 30, `20: keep of "chat:*" becomes 87h`},
+		"forever":           {[]string{typo, forever, fill, forever, aDay, look}, 30, ""},
+		"no longer forever": {[]string{forever, fill, typo}, 30, `20: keep of "chat:*" is shortened from forever to 87h`},
+		"forever, a day":    {[]string{forever, fill, typo, aDay, look}, 10, ""},
 		"unrelated":         {[]string{year, fill, year + " news:*=1"}, 30, ""},
 		"upgrade":           {[]string{earlierRelease(87), fill, typo}, 10, ""},
 		"upgrade with typo": {[]string{earlierRelease(8760), fill, typo}, 30, warning},
@@ -184,10 +188,6 @@ func testWaitHoldsEverything(t *testing.T, s *store) {
 			"messages=30 to_delete_now=%q", change, due, s.Shortening().Confirm))
 	expire()
 	require.Equal(t, 1, strings.Count(log.String(), "level=WARN"), log.String())
-
-	s.sql(fmt.Sprintf("DO 'BEGIN %s; ASSERT false; EXCEPTION WHEN raise_exception THEN END'",
-		strings.ReplaceAll(earlierRelease(87), "'", "''"))) // a rollback cannot apply the typo
-	s.sql(earlierRelease(8760))
 
 	s.server.SQL(s.Shortening().Confirm)
 	require.Equal(t, []string{"0", "0"}, expire())

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 )
 
-// roomTables is part of the fourteenth migration. It runs after [locksSQL]. Like caught_up,
-// hidden_until is copied from a message. It is -infinity if the room had none.
+// roomTables is part of the fourteenth migration. Like caught_up, hidden_until is copied from a
+// message. It is -infinity if the room had none.
 const roomTables = `
 	CREATE TABLE IF NOT EXISTS starling.room_data (
 		channel text COLLATE "C" PRIMARY KEY, data json NOT NULL
@@ -14,9 +14,6 @@ const roomTables = `
 	ALTER TABLE starling.memberships ADD IF NOT EXISTS hidden_until timestamptz(3);
 	COMMENT ON TABLE starling.room_data IS 'What all members of a room see of it. Change it only with set_room';
 	COMMENT ON COLUMN starling.memberships.hidden_until IS 'The member may not see messages up to this time';`
-
-// roomsFormat is the format that [roomTables] leads to.
-const roomsFormat = 14
 
 // setRoomFunction takes data as [checkFields] does. Its change has no member, and is private, so
 // that gateways only wake the room's inboxes.
@@ -69,7 +66,8 @@ func (db *DB) AddWithoutPast(ctx context.Context, m Membership, f MemberFields) 
 			WHERE channel = $1 AND member = $2 AND xmin = pg_current_xact_id()::xid RETURNING true`
 	)
 	first := statement{sql: add, args: []any{m.Channel, m.Member, f.Role, string(f.Data), f.Muted}}
-	return db.change(ctx, m.Channel, changeRequest{first: []statement{first}, sql: hide, args: first.args[:2]})
+	request := changeRequest{first: []statement{first}, sql: hide, args: first.args[:2], decides: true}
+	return db.change(ctx, m.Channel, request)
 }
 
 // ShowPast lets a member see all messages again.

@@ -1,12 +1,5 @@
 package postgres
 
-import (
-	"context"
-	"fmt"
-	"slices"
-	"strings"
-)
-
 // A routine is an SQL function that backends, triggers or other routines call. It has only one
 // definition, with which each update of the tables replaces the database's. So to change or add
 // one, also add a migration, which may be empty. The previous release must work with the result.
@@ -42,44 +35,4 @@ func routines() []routine {
 		routine{signature: "note_old_messages()", sql: noteOldMessagesFunction},
 		routine{signature: "await_shorter_keep()", sql: awaitShorterKeepFunction},
 	)
-}
-
-// routinesSQL returns the statements that define all routines, and set the grants of new ones.
-func routinesSQL(isNew func(signature string) bool) string {
-	const (
-		revoke     = "\nREVOKE ALL ON FUNCTION starling.%s FROM PUBLIC;"
-		copyGrants = `
-		DO $do$ DECLARE caller text; BEGIN
-			FOR caller IN SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
-				FROM pg_proc, aclexplode(proacl) WHERE oid = 'starling.%s'::regprocedure
-			LOOP
-				EXECUTE 'GRANT EXECUTE ON FUNCTION starling.%s TO ' || caller;
-			END LOOP;
-		END $do$;`
-	)
-	var script strings.Builder
-	for _, r := range routines() {
-		script.WriteString(r.sql)
-		if !isNew(r.signature) || r.isPublic {
-			continue
-		}
-		fmt.Fprintf(&script, revoke, r.signature)
-		if r.grantsOf != "" && !isNew(r.grantsOf) {
-			fmt.Fprintf(&script, copyGrants, r.grantsOf, r.signature)
-		}
-	}
-	return script.String()
-}
-
-// replaceRoutines gives the database this release's routines. It blocks no calls of them.
-func (c *conn) replaceRoutines(ctx context.Context) error {
-	const find = `SELECT ARRAY(SELECT s FROM unnest($2::text[]) s WHERE to_regprocedure($1 || '.' || s) IS NULL)`
-	var signatures, missing []string
-	for _, r := range routines() {
-		signatures = append(signatures, r.signature)
-	}
-	if err := c.query(ctx, find, []any{c.db.schema, signatures}, []any{&missing}, nil); err != nil {
-		return err
-	}
-	return c.exec(ctx, routinesSQL(func(signature string) bool { return slices.Contains(missing, signature) }))
 }

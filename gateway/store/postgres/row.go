@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -113,8 +113,8 @@ func extraOf(m *message.Message) []byte {
 	if m.Key == "" && except == (message.Except{}) && m.Growth == nil {
 		return nil
 	}
-	b := []byte{extraVersion}
-	for _, s := range [...]string{m.Key, except.ConnID, except.Session, except.Member} {
+	b := keyPrefix(m.Key)
+	for _, s := range [...]string{except.ConnID, except.Session, except.Member} {
 		b = codec.AppendText(b, s)
 	}
 	if m.Growth != nil { // at the end, because older rows lack it
@@ -122,6 +122,9 @@ func extraOf(m *message.Message) []byte {
 	}
 	return b
 }
+
+// keyPrefix returns how the column extra begins for a message with a key.
+func keyPrefix(key string) []byte { return codec.AppendText([]byte{extraVersion}, key) }
 
 // sizeOf returns roughly how much memory a message takes.
 func sizeOf(m *message.Message) int {

@@ -1,21 +1,58 @@
 package postgres
 
-import (
-	"fmt"
-	"strings"
-)
+import "strings"
 
-// Never change a released migration: add one, and run TestPrepare with -update. During an upgrade,
-// gateways of two releases use the tables at the same time, so a migration may only add what the
-// previous release can ignore. Functions belong in [routines].
+// A migration creates or changes tables. To add one, append it to [migrations]: gateways and
+// "starling schema" both run [updater], which also extends the gateways' grants.
 //
-// From the second on, migrations must also work if their objects exist, as after an older backup
-// was restored over them. An index on an existing table belongs in [indexes].
+// Never change a released one. During an upgrade, gateways of two releases use the tables at the
+// same time, so a migration may only add what the previous release can ignore. From the second on,
+// they must also work if their objects exist, as after an older backup was restored over them.
+// Logical replication needs a primary key in each table. Functions belong in [routines], and an
+// index on an existing table in [indexes].
+type migration struct {
+	sql string
+	// alters lists the existing tables for which sql needs an exclusive lock, in the order in which
+	// backends lock them. Avoid that: the update then fails while a backup runs.
+	alters []string
+}
 
-// migrations create and change the tables. The format is the number of those that have run.
-func migrations() []string {
-	return []string{
-		`CREATE TABLE starling.messages (
+// migrations lists them in order. The format is the number of those that have run.
+func migrations() []migration {
+	memberships := []string{"memberships", "membership_changes"}
+	return []migration{
+		{sql: messageTables + outboxTables + readTables},
+		{sql: expiryTable + ownerTable},
+		{sql: aboutColumns, alters: []string{"messages", "outbox"}},
+		{sql: membershipTables},
+		{sql: countsTable + noticeTable},
+		{sql: keyTables},
+		{sql: retentionTable},
+		{}, // replaces the functions, which differed between databases of the formats 5 to 7
+		{}, // replaces starling.words, which now also finds the words in file names and paths
+		{sql: roleColumns, alters: memberships},
+		{}, // adds starling.update_member
+		{sql: mentionTables},
+		{sql: fileTables},
+		{sql: roomTables + searchTables, alters: memberships},
+		{sql: membershipLog + renewalTable},
+		{sql: webhookTable},
+		{}, // replaces starling.publish, which now refuses payloads that are nested too deeply
+		{sql: markColumn, alters: []string{"memberships"}},
+	}
+}
+
+// allMigrations returns the SQL of all migrations.
+func allMigrations() string {
+	var all strings.Builder
+	for _, m := range migrations() {
+		all.WriteString(m.sql + "\n")
+	}
+	return all.String()
+}
+
+const (
+	messageTables = `CREATE TABLE starling.messages (
 			mid text COLLATE "C" PRIMARY KEY,
 			channel text COLLATE "C" NOT NULL,
 			at timestamptz(3) NOT NULL,
@@ -54,24 +91,8 @@ func migrations() []string {
 		COMMENT ON COLUMN starling.messages.info IS 'Name and picture of the publisher';
 		COMMENT ON COLUMN starling.messages.payload IS 'NULL if the message was deleted';
 		COMMENT ON TABLE starling.changes IS 'Recent edits and deletions';
-		COMMENT ON TABLE starling.gaps IS 'Times in which messages may be missing';` + outboxTables + readTables,
-		expiryTable + ownerTable,
-		aboutColumns,
-		membershipTables,
-		countsTable + noticeTable,
-		keyTables,
-		retentionTable,
-		"", // replaces the functions, which differed between databases of the formats 5 to 7
-		"", // replaces starling.words, which now also finds the words in file names and paths
-		roleColumns,
-		"", // adds starling.update_member
-		mentionTables,
-		fileTables,
-		roomTables + searchTables,
-	}
-}
+		COMMENT ON TABLE starling.gaps IS 'Times in which messages may be missing';`
 
-const (
 	// createSchema needs no right on the database if an administrator has created the schema.
 	createSchema = `DO $do$ BEGIN IF to_regnamespace('%[1]s') IS NULL THEN CREATE SCHEMA %[1]s; END IF; END $do$;
 		CREATE TABLE starling.format (
@@ -115,58 +136,5 @@ const (
 		COMMENT ON FUNCTION starling.words IS 'The words in the strings of a payload, for full text search';`
 )
 
-// An index makes statements faster that also work without it.
-type index struct{ name, table, definition string }
-
-// indexes lists those that no migration creates. New tables get them at once, and existing ones in
-// the background: see [DB.buildIndexes].
-func indexes() []index {
-	return []index{
-		// Because of + 0, no other index has this order, so PostgreSQL cannot prefer one.
-		{"messages_undeleted", "messages", "(channel, at, boot, (number + 0)) WHERE payload IS NOT NULL"},
-		{"changes_member", "changes", "(member) WHERE member IS NOT NULL"},
-		{"messages_about", "messages", "(about, channel, at, boot, number) WHERE about IS NOT NULL"},
-		// A member can add and delete any number of reactions.
-		{
-			"messages_about_undeleted", "messages",
-			"(about, channel, at, boot, (number + 0)) WHERE about IS NOT NULL AND payload IS NOT NULL",
-		},
-		// No type is empty. The condition keeps statements that lack it from choosing this index.
-		{
-			"messages_types", "messages",
-			`(about, channel, type COLLATE "C") WHERE about IS NOT NULL AND payload IS NOT NULL AND type <> ''`,
-		},
-		// Each message without about is in one of these two.
-		{"messages_main", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NOT NULL"},
-		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
-		{"messages_edited", "messages", "(channel, at, boot, (number * 1)) WHERE payload IS NOT NULL AND rev > 0"},
-		{"copies_original", "copies", "(original)"},
-		{"copies_at", "copies", "(at)"},
-		{"erasures_at", "erasures", "(at)"},
-		{"mentions_direct", "mentions", "(channel, member, at) WHERE is_direct AND about <> ''"},
-	}
-}
-
-func (i index) create(mode string) string {
-	return "CREATE INDEX" + mode + " " + i.name + " ON starling." + i.table + " " + i.definition
-}
-
 // inSchema inserts a quoted schema into statements.
 func inSchema(schema, sql string) string { return strings.ReplaceAll(sql, "starling.", schema+".") }
-
-// migrationsSQL returns the migrations after a format. It records the new format in a comment, too,
-// because the row of the table format is missing from a dump without rows.
-func migrationsSQL(after int64) string {
-	all := migrations()
-	return fmt.Sprintf("%s\nCOMMENT ON TABLE starling.format IS 'Format %d';", strings.Join(all[after:], "\n"), len(all))
-}
-
-// creation returns the statements that create a schema with all functions, tables and indexes.
-func creation(schema string) string {
-	isNew := func(string) bool { return true }
-	parts := []string{fmt.Sprintf(createSchema, schema), routinesSQL(isNew), migrationsSQL(0)}
-	for _, i := range indexes() {
-		parts = append(parts, i.create("")+";")
-	}
-	return strings.Join(parts, "\n") + "\n"
-}

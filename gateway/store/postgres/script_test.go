@@ -83,7 +83,7 @@ func testScriptUpdatesAsGatewaysDo(t *testing.T, server *postgrestest.Server) {
 
 func testScriptExtendsGrants(t *testing.T, server *postgrestest.Server) {
 	cfg := postgres.Config{URL: fixed("postgres://chat:chat@" + server.Address + "/postgres"), Cluster: "chat"}
-	for _, file := range []string{"testdata/format-2.sql", "testdata/format-7.sql"} {
+	for _, file := range []string{"testdata/format-1.sql", "testdata/format-7.sql"} {
 		restoreAsAdmin(t, server, file)
 		server.SQL(`GRANT USAGE ON SCHEMA starling TO chat, backend; GRANT SELECT ON starling.progress TO backend;
 			GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA starling TO chat;
@@ -129,7 +129,7 @@ func testScriptRefusals(t *testing.T, server *postgrestest.Server) {
 	restoreAsAdmin(t, server, "testdata/format-4.sql")
 	server.SQL("GRANT USAGE ON SCHEMA starling TO chat; GRANT ALL ON ALL TABLES IN SCHEMA starling TO chat")
 	_, err := runScript(t, chat)
-	require.ErrorContains(t, err, "only the role admin can update the tables")
+	require.ErrorContains(t, err, `cannot update the tables of role "admin"`)
 
 	server.SQL("CREATE TABLE starling.notices (id int)")
 	_, err = runScript(t, server.URL())

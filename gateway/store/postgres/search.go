@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // searchTables is part of the fourteenth migration. Package search explains the blocks, and

@@ -21,7 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -170,6 +170,15 @@ func TestServerTimeouts(t *testing.T) {
 			eventually(t, s.hasIndex)
 			others := postgrestest.Connect(t, url)
 			require.Equal(t, []string{"1s"}, others.SQL("SHOW statement_timeout"), "other programs keep their timeouts")
+
+			eventually(t, func() bool { return !s.IsBuilding() })
+			s.sql("DROP INDEX $.messages_undeleted")
+			release = s.hold(t, "$.messages", "ROW EXCLUSIVE")
+			s.awaitBuild(t)
+			s.sql("SELECT pg_stat_clear_snapshot(); SELECT pg_cancel_backend(pid) FROM pg_stat_progress_create_index")
+			release()
+			others = postgrestest.Connect(t, url)
+			require.Equal(t, []string{"1s"}, others.SQL("SHOW statement_timeout"), "also after a failure")
 		})
 	}
 }
@@ -198,7 +207,7 @@ func TestCrashDuringAnIndexBuild(t *testing.T) {
 	}
 	t.Parallel()
 	server := postgrestest.Start(t)
-	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "s"}
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "s", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))}
 	for _, crash := range []func(s *store){
 		func(s *store) { s.Close(); s.sql("COMMIT") },
 		func(*store) { server.Kill(); server.Start() },

@@ -2,8 +2,8 @@ package postgres
 
 import "encoding/json"
 
-// roleColumns is the tenth migration. It runs after [locksSQL]. hidden and caught_up
-// are copied from messages, so that no statement compares two clocks.
+// roleColumns is the tenth migration. hidden and caught_up are copied from messages, so that
+// no statement compares two clocks.
 const roleColumns = `
 	ALTER TABLE starling.memberships
 		ADD IF NOT EXISTS role text COLLATE "C" NOT NULL DEFAULT 'member',
@@ -83,6 +83,10 @@ const (
 		new_role := coalesce(new_role, was.role);
 		new_data := CASE WHEN json_typeof(new_data::json) = 'null' THEN NULL ELSE coalesce(new_data, was.data) END;
 		muted := coalesce(muted, was.muted);`
+	// logRole ends a condition under which the caller has decided on the role: see [membershipLog].
+	logRole = ` AND $3 IS NOT NULL THEN
+			INSERT INTO starling.membership_log (channel, member, kind) VALUES ($1, $2, 'role');
+		END IF;`
 	// noteUpdate tells the gateways. A new role can take permissions away, so it counts as a removal.
 	noteUpdate = `
 			INSERT INTO starling.membership_changes (added, private, id, channel, member)
@@ -98,6 +102,7 @@ const setMemberFunction = `
 			is_new := starling.add_member($1, $2);` + lockMember + `
 			EXIT WHEN FOUND;
 		END LOOP;` + keepOmitted + `
+		IF NOT is_new` + logRole + `
 		caught_up := is_new AND caught_up IS true;
 		IF (new_role, new_data, muted) IS NOT DISTINCT FROM (was.role, was.data, was.muted) AND NOT caught_up THEN
 			RETURN is_new;
@@ -122,6 +127,7 @@ const updateMemberFunction = `
 		IF NOT FOUND THEN
 			RETURN NULL;
 		END IF;` + keepOmitted + `
+		IF (was.role <> if_role COLLATE "C") IS NOT true` + logRole + `
 		IF was.role <> if_role COLLATE "C"
 			OR (new_role, new_data, muted) IS NOT DISTINCT FROM (was.role, was.data, was.muted)
 		THEN
@@ -131,11 +137,3 @@ const updateMemberFunction = `
 		WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C";` + noteUpdate + `
 		RETURN true;
 	END $function$;`
-
-// setPreferencesSQL mutes or hides a room, and returns whether the membership exists.
-const setPreferencesSQL = `WITH woken AS (
-		UPDATE starling.memberships s SET muted = coalesce($3, muted), hidden = CASE
-			WHEN $4::boolean THEN coalesce(` + newestTime + `, '-infinity') WHEN $4 IS NULL THEN hidden END
-		WHERE channel = $1 AND member = $2 RETURNING channel, member
-	), noted AS (` + wakeInboxes + `)
-	SELECT count(*) > 0 FROM woken`

@@ -71,7 +71,6 @@ func (db *DB) noteRemoval(removed []string) {
 // logs the [Shortening]. Call it at the start, and then regularly. A gateway without rules can stop
 // once it returns false.
 func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err error) {
-	const warn = `UPDATE starling.retention SET warned = true WHERE latest = $1 AND NOT warned`
 	var (
 		found   *Shortening
 		removed []string
@@ -86,10 +85,8 @@ func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err
 		if removed, err = c.removedKeeps(ctx, p, r.Compile(r.Former)); err != nil {
 			return err
 		}
-		if found, err = c.shortening(ctx, p, removed); err != nil || found == nil {
-			return err
-		}
-		return c.readCommitted(ctx, statement{sql: warn, args: []any{p.latest}})
+		found, err = c.shortening(ctx, p, removed)
+		return err
 	})
 	if err != nil {
 		return false, err
@@ -212,7 +209,12 @@ func (p *policy) prefixes() (prefixes []string) {
 	return slices.Compact(prefixes)
 }
 
-func hours(d time.Duration) string { return fmt.Sprintf("%dh", d/time.Hour) }
+func hours(d time.Duration) string {
+	if d >= 1_000_000*time.Hour { // more than a number in the settings can say
+		return "forever"
+	}
+	return fmt.Sprintf("%dh", d/time.Hour)
+}
 
 // changes describes the patterns whose keep becomes shorter, even if no message is that old yet.
 func (p *policy) changes() (changes []string) {

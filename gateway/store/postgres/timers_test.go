@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -78,8 +78,10 @@ func testConnectionLimit(t *testing.T, a *postgres.DB, sql func(string) string) 
 	_, err := a.Write(t.Context(), batch)
 	require.NoError(t, err)
 	var loading atomic.Int64
+	day, stop := context.WithTimeout(t.Context(), 24*time.Hour)
+	defer stop()
 	for range 5 {
-		go a.Load(t.Context(), postgres.Limits{Bytes: 1000}, func(*message.Message) {
+		go a.Load(day, postgres.Limits{Bytes: 1000}, func(*message.Message) {
 			loading.Add(1)
 			time.Sleep(time.Hour)
 			loading.Add(-1)

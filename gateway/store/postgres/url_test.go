@@ -23,9 +23,8 @@ func FuzzURL(f *testing.F) {
 		}
 		rest := "://ann:" + escape(password) + "@db:5/app"
 		forms := []string{
-			"postgres" + rest, `"postgresql` + rest + `?schema=public"`, "\ufeffpostgres" + rest + "\r\n",
-			"# the database\nexport DATABASE_URL='postgres" + rest + "' # ours", "postgresql+psycopg" + rest,
-			`url = "postgresql` + rest + `"`, "jdbc:postgresql://db:5/app?user=ann&password=" + escape(password),
+			"postgres" + rest, "postgresql" + rest + "?schema=public", "postgresql+psycopg" + rest,
+			"jdbc:postgresql://db:5/app?user=ann&password=" + escape(password),
 		}
 		if !strings.ContainsAny(password, "\r\n") {
 			forms = append(forms,
@@ -45,16 +44,52 @@ func FuzzURL(f *testing.F) {
 	})
 }
 
+func TestAURLInAFileMayHaveQuotesAndLineEnds(t *testing.T) {
+	const url = "postgres://ann:secret@db/app"
+	for _, content := range []string{url + "\r\n", "\ufeff" + url, `"` + url + "\"\n", "'" + url + "'"} {
+		file := filepath.Join(t.TempDir(), "url")
+		require.NoError(t, os.WriteFile(file, []byte(content), 0o600))
+		got, err := URLFile(file)()
+		require.NoError(t, err)
+		require.Equal(t, url, got)
+	}
+}
+
+// A mistake never leads to another host, another password or less TLS.
 func TestUnclearURLsNameTheirCause(t *testing.T) {
-	for url, cause := range map[string]string{
-		"mysql://db/app": "it is for mysql", "prisma+postgres://db/?api_key=k": "it is for prisma+postgres",
-		`url = env("DATABASE_URL")`: "does not begin", "Data Source=db;Initial Catalog=app": "does not begin",
-		"A=1\nURL=postgres://db/app": "several lines", "postgres://ann:a/b@db/app": "%XX", "\xff\xfep\x00": "UTF-8",
-		"postgres://${HOST}/app": "invalid characters", "postgres://db/app?sslmode=on": "sslmode is invalid",
+	const url = "postgres://ann:s3cret@db/app"
+	for cause, texts := range map[string][]string{
+		"it is for mysql":           {"mysql://db/app"},
+		"it is for prisma+postgres": {"prisma+postgres://db/?api_key=s3cret"},
+		"does not begin": {
+			`url = env("DATABASE_URL")`, "Data Source=db;Initial Catalog=app", "export DATABASE_URL=" + url,
+			`url = "` + url + `"`, `"` + url + `";`, "spring.datasource.url=jdbc:postgresql://db/app",
+			`DATABASE_URL="host=db dbname=app"`, "URL=SSL Mode=Require;Host=db;Password=s3cret",
+		},
+		"is a command":       {"psql " + url, "psql Password=s3cret;Host=db"},
+		"several lines":      {"# ours\n" + url, "Host=db;Password=s3cret\n# ours"},
+		"has a space":        {url + " # production", url + "?sslmode=require # production"},
+		"%XX":                {"postgres://ann:1/s3cret@db/app", "postgres://ann:a@s3cret@db/app", "postgres://ann:a@b/s3cret@db"},
+		"must be encoded":    {"postgres://ann:a@s3cret?user=b@db"},
+		"UTF-8":              {"\xff\xfep\x00"},
+		"invalid characters": {"postgres://${HOST}/app", url + "&sslmode=require", "jdbc:postgresql://db?user=ann@s3cret"},
+		"sslmode is invalid": {url + "?sslmode=on"},
+		"is malformed": {
+			url + "?schema=public?sslmode=verify-full", url + "?user=ann&amp;sslmode=verify-full",
+			"jdbc:postgresql://db/app?user=ann;ssl=true", "url=host=db dbname=app password=s3cret",
+		},
+		"TLS is misspelled": {
+			url + "?ssl-mode=require", url + "?ssl_mode=require", url + "?sslMode=require", url + "?SSL=true",
+			url + "?sslmod=verify-full", url + "?sslmod=require", url + "?ssl_accept=strict", "host=db ssl_mode=require",
+		},
 	} {
-		_, err := parseURL(url, "")
-		require.ErrorIs(t, err, ErrURL, url)
-		require.ErrorContains(t, err, cause, url)
+		for _, text := range texts {
+			_, err := parseURL(text, "")
+			require.ErrorIs(t, err, ErrURL, text)
+			require.ErrorContains(t, err, cause, text)
+			require.NotContains(t, err.Error(), "s3cret")
+			require.Equal(t, err, CheckURL(text), text)
+		}
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -92,7 +92,8 @@ func testAHiddenThreadIsAsCheapAsAMutedOne(t *testing.T, s *store) {
 		first, yes := i*replies, map[string]*bool{how: new(true)}
 		s.sql(fmt.Sprintf("INSERT INTO $.memberships VALUES ('%[1]s', '%[1]s', 'epoch')", how))
 		s.writeThread(t, how, first, 0, "")
-		_, err := s.SetPreferences(ctx, postgres.Membership{Channel: how, Member: how}, yes["muted"], yes["hidden"])
+		change := message.StateChange{Muted: yes["muted"], Hidden: yes["hidden"]}
+		_, err := s.SetState(ctx, postgres.Membership{Channel: how, Member: how}, change)
 		require.NoError(t, err)
 		s.writeThread(t, how, first, replies, `{"notify":["`+how+`"]}`)
 

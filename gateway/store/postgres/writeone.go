@@ -3,7 +3,7 @@ package postgres
 import (
 	"context"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // writeOneSQL stores the usual batch of a quiet cluster: one new message. For that, the server

@@ -3,11 +3,11 @@
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
-  name: alerts
-  namespace: starling-system
+  name: "alerts"
+  namespace: "starling-system"
   labels:
-    app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/instance: starling
+    app.kubernetes.io/managed-by: Helm
     helm.sh/chart: starling-cluster-0.1.0
     team: chat
   annotations:
@@ -31,11 +31,11 @@ spec:
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
-  name: chat
-  namespace: starling-system
+  name: "chat"
+  namespace: "starling-system"
   labels:
-    app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/instance: starling
+    app.kubernetes.io/managed-by: Helm
     helm.sh/chart: starling-cluster-0.1.0
     team: chat
     tier: free

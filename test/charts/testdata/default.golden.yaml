@@ -103,6 +103,7 @@ rules:
   verbs:
   - create
   - get
+  - patch
 - apiGroups:
   - ""
   resources:
@@ -128,6 +129,12 @@ rules:
   - apps
   resources:
   - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
   verbs:
   - list
 - apiGroups:
@@ -522,6 +529,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: starling-operator
       terminationGracePeriodSeconds: 30
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
 
 ---
 # Source: starling/templates/policy.yaml
@@ -531,7 +547,7 @@ metadata:
   name: starling-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -596,7 +612,7 @@ metadata:
   name: starling-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -606,6 +622,6 @@ spec:
   policyName: starling-fields-HASH
   validationActions: [Deny]
   paramRef:
-    name: starling-operator
-    namespace: starling-system
+    name: "starling-operator"
+    namespace: "starling-system"
     parameterNotFoundAction: Allow

@@ -3,11 +3,11 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: birds-operator
-  namespace: starling-system
+  name: "birds-operator"
+  namespace: "starling-system"
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -19,7 +19,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: starling-operator
-      app.kubernetes.io/instance: starling
+      app.kubernetes.io/instance: "starling"
 
 ---
 # Source: starling/templates/serviceaccount.yaml
@@ -128,6 +128,7 @@ rules:
   verbs:
   - create
   - get
+  - patch
 - apiGroups:
   - ""
   resources:
@@ -153,6 +154,12 @@ rules:
   - apps
   resources:
   - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
   verbs:
   - list
 - apiGroups:
@@ -574,6 +581,14 @@ spec:
       tolerations:
       - key: spot
         operator: Exists
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
       topologySpreadConstraints:
       - maxSkew: 1
         topologyKey: topology.kubernetes.io/zone
@@ -587,7 +602,7 @@ metadata:
   name: birds-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -652,7 +667,7 @@ metadata:
   name: birds-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -662,6 +677,6 @@ spec:
   policyName: birds-fields-HASH
   validationActions: [Deny]
   paramRef:
-    name: operator
-    namespace: starling-system
+    name: "operator"
+    namespace: "starling-system"
     parameterNotFoundAction: Allow

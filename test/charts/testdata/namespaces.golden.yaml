@@ -222,6 +222,7 @@ rules:
   verbs:
   - create
   - get
+  - patch
 - apiGroups:
   - ""
   resources:
@@ -247,6 +248,12 @@ rules:
   - apps
   resources:
   - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
   verbs:
   - list
 - apiGroups:
@@ -364,6 +371,7 @@ rules:
   verbs:
   - create
   - get
+  - patch
 - apiGroups:
   - ""
   resources:
@@ -389,6 +397,12 @@ rules:
   - apps
   resources:
   - replicasets
+  verbs:
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
   verbs:
   - list
 - apiGroups:
@@ -690,6 +704,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: starling-operator
       terminationGracePeriodSeconds: 30
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 30
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 30
 
 ---
 # Source: starling/templates/policy.yaml
@@ -699,7 +722,7 @@ metadata:
   name: starling-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -764,7 +787,7 @@ metadata:
   name: starling-fields-HASH
   labels:
     app.kubernetes.io/name: starling-operator
-    app.kubernetes.io/instance: starling
+    app.kubernetes.io/instance: "starling"
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/version: "devel"
@@ -774,6 +797,6 @@ spec:
   policyName: starling-fields-HASH
   validationActions: [Deny]
   paramRef:
-    name: starling-operator
-    namespace: starling-system
+    name: "starling-operator"
+    namespace: "starling-system"
     parameterNotFoundAction: Allow

@@ -11,13 +11,12 @@ import { StarlingChat } from "@starling/client/ai";
 import { Backend } from "@starling/client/backend";
 import { convertToModelMessages, DefaultChatTransport, streamText, toUIMessageStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import { WebSocket } from "ws";
 import { z } from "zod";
 
 const [address, key, token, command, python] = process.argv.slice(1);
 const url = `http://${address}`;
 const backend = new Backend({ url, key });
-const client = new Starling(`ws://${address}/ws`, { getToken: () => token, WebSocket });
+const client = new Starling(`ws://${address}/ws`, { getToken: () => token });
 
 async function until(condition) {
   const deadline = Date.now() + 60_000;

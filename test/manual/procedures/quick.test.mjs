@@ -41,7 +41,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
 
   test("rotate the API key fail no request of a backend in Node or Python that reads the Secret", async (t) => {
     const site = await Site.start(t);
-    const [begin, , add, swap, remove] = steps("typos.md", "Other keys");
+    const [begin, , add, swap, remove] = steps("keys.md", "Other keys");
     const status = (gateway, key) => site.backend(gateway, key).channels().then(() => 200, (error) => error.status);
     const python = "import os, starling_backend as s; s.Backend(os.environ['URL'], os.environ['STARLING_KEY']).channels()";
     async function restartBackend() {
@@ -66,7 +66,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
 
   test("rotate the secret for webhooks and checks fail none of them", async (t) => {
     const site = await Site.start(t);
-    const [, begin, add, swap, remove] = steps("typos.md", "Other keys");
+    const [, begin, add, swap, remove] = steps("keys.md", "Other keys");
     // Only the backend sees signatures, so a second API key shows that the Secret has arrived.
     async function spread(letter) {
       const [first] = site.secret.STARLING_KEY.split("\n");
@@ -129,7 +129,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     for (const channel of tickets) assert.deepEqual((await backend.memberships(channel)).memberships, []);
     for (const channel of rooms) await assert.rejects(site.connect("cleo").channel(channel).join(), FORBIDDEN);
     for (const [i, { id }] of files.entries()) await assert.rejects(backend.download(rooms[i], id, { mid: copy.messages[i].mid }));
-    const dump = await site.sh(`pg_dump --data-only -T 'starling.file*' "${site.database.admin}"`);
+    const dump = await site.sh(`pg_dump --data-only -T 'starling.file*' -T starling.membership_log "${site.database.admin}"`);
     assert.deepEqual(dump.match(/.*(Her |cleo).*/g), null);
     await site.traffic.verify();
   });

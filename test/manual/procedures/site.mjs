@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { Starling } from "@starling/client";
 import { Backend, checkHandler, signToken, webhookHandler } from "@starling/client/backend";
-import { WebSocket } from "ws";
 import { parse, stringify } from "yaml";
 import { Gateways } from "../../../client/js/test/lib/gateways.mjs";
 import { startPostgres } from "../../../client/js/test/lib/postgres.mjs";
@@ -219,7 +218,7 @@ export class Site {
 
   /** Returns a page's client, by default behind the load balancer. */
   connect(sub, gateway, getToken = () => signToken(this.variables.TOKEN_SECRET, { sub })) {
-    const client = new Starling(gateway ? `ws://127.0.0.1:${gateway.client}/ws` : this.gateways.url, { WebSocket, getToken });
+    const client = new Starling(gateway ? `ws://127.0.0.1:${gateway.client}/ws` : this.gateways.url, { getToken });
     client.on("error", () => {});
     this.defer(() => client.close());
     return client;

@@ -120,7 +120,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
 
   test("rotate the key for tokens refuse no page", async (t) => {
     const site = await Site.start(t);
-    const [add, both, remove] = steps("typos.md", "The key for tokens");
+    const [add, both, remove] = steps("keys.md", "The key for tokens");
     const old = site.secret.TOKEN_SECRET;
     await site.sh(add);
     site.edit(both);
@@ -139,9 +139,13 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
   test("replace a leaked key for tokens lock it out, and open pages stay", async (t) => {
     const site = await Site.start(t);
     const leaked = site.secret.TOKEN_SECRET;
-    await site.sh(steps("typos.md", "The key for tokens")[3]);
-    await site.spread(async (gateway) => !await accepts(site, gateway, leaked));
+    const thief = site.connect("ann", site.gateways.list[0], () => signToken(leaked, { sub: "ann" }));
+    const room = thief.channel(ROOM);
+    await room.join();
+    await site.sh(steps("keys.md", "The key for tokens")[3]);
     site.restartBackend();
+    await site.spread(async (gateway) => !await accepts(site, gateway, leaked));
+    await eventually(() => room.state !== "joined", "the end of the thief's connection");
     await site.traffic.rounds(0);
     assert.deepEqual(new Set(site.traffic.failures.splice(0).map(({ action }) => action)), new Set(["visit"]));
     await site.traffic.verify();
@@ -183,7 +187,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     const allAccept = async (secret) => {
       for (const gateway of site.gateways.list) assert.equal(await status(gateway, secret), 200);
     };
-    const [, , add, , remove] = steps("typos.md", "Other keys");
+    const [, , add, , remove] = steps("keys.md", "Other keys");
     await site.sh(steps("pusher.md", "Rotate the secret")[0] + add);
     await site.spread(async (gateway) => await status(gateway, site.env.NEW) === 200);
     await allAccept(old);

@@ -4,11 +4,11 @@ finds nothing in `helm template`, whose output would otherwise run the test with
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ include "starling.name" (list . "starling-test-image") }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "starling.name" (list . "starling-test-image") | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     app.kubernetes.io/name: starling-test
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ .Release.Name | quote }}
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/managed-by: {{ .Release.Service }}
   annotations:

@@ -100,12 +100,12 @@ class Session {
 
 /** Unpacks an empty database. If that is interrupted, the folder stays missing. */
 async function create(folder: string): Promise<void> {
-  const { extract } = await import("tar");
+  const { extractSync } = await import("tar");
   const cwd = `${folder}.new`;
   rmSync(cwd, { recursive: true, force: true });
   mkdirSync(cwd, { mode: 0o700 });
   // The archive is our own, so preservePaths can skip the search for links above each file.
-  extract({ file: join(import.meta.dirname, "empty.tgz"), cwd, sync: true, strict: true, preservePaths: true });
+  extractSync({ file: join(import.meta.dirname, "empty.tgz"), cwd, strict: true, preservePaths: true });
   renameSync(cwd, folder);
 }
 

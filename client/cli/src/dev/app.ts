@@ -10,9 +10,8 @@ export class App {
   exitCode: number | undefined;
   readonly #running: Running;
 
-  /** As with .env files, a variable that is already in the environment stays as it is. */
-  constructor(program: string, args: string[], variables: Record<string, string>) {
-    this.#running = startProgram(program, args, { stdio: "inherit", env: { ...variables, ...process.env } });
+  constructor(program: string, args: string[], env: NodeJS.ProcessEnv) {
+    this.#running = startProgram(program, args, { stdio: "inherit", env });
     void this.#running.ended
       .catch((error: unknown) => {
         console.error(`starling: ${hasCode(error, "ENOENT") ? `not found: ${program}` : messageOf(error)}`);

@@ -6,8 +6,10 @@ import { continuation, read } from "../files.js";
 
 const MARK = "# starling dev keeps the next line up to date.";
 const BY_PRECEDENCE = [".env.development.local", ".env.development", ".env.local", ".env"];
+/** Node.js ends a value at any # and takes backticks for quotes. Python, Docker and gateways do neither. */
+const NEEDS_QUOTES = /(?:^|\xbf)[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:`|[^\s"'#][^#\r\n]*(?<!\s)#)/gm;
 
-type Variables = Record<string, string>;
+export type Variables = Record<string, string>;
 
 /** Adds the secrets that are missing or empty, and returns their names. */
 export function addSecrets(file: string, secrets: Variables): string[] {
@@ -47,11 +49,21 @@ export function overrides(file: string, names: string[]): string[] {
       .map(([name]) => `${other} has another ${name}, which your app may prefer: Starling uses the one in ${file}`));
 }
 
-/** Returns a warning for each secret that Next.js and Vite would change. Quotes don't prevent that. */
-export function expansions(file: string, names: string[]): string[] {
-  const { values } = load(file);
-  return names.filter((name) => values[name]?.includes("$")).map((name) => (
-    `${name} in ${file} contains a $, which Next.js and Vite read differently: delete the line to get a new secret`));
+/**
+ * Returns the one value of each secret that both the app and the gateway get. The environment wins over the file.
+ * Throws for a line that an app which reads the file itself could take for another value.
+ */
+export function resolveSecrets(file: string, names: string[], env: NodeJS.ProcessEnv): Variables {
+  const { text, values } = load(file);
+  const unquoted = [...text.matchAll(NEEDS_QUOTES)].map(([, name]) => name);
+  const refuse = (name: string, problem: string): never => {
+    throw new Error(`${name} in ${file} must ${problem}: correct the line, or delete it to get a new secret`);
+  };
+  return Object.fromEntries(names.map((name) => {
+    if (values[name]?.includes("$")) refuse(name, "not contain a $, which Next.js and Vite expand even between quotes");
+    if (unquoted.includes(name)) refuse(name, `have " or ' around a value that contains # or a backtick`);
+    return [name, env[name] || values[name] || ""];
+  }));
 }
 
 function load(file: string): { text: string; values: Variables } {

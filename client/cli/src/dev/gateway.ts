@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HOST } from "../ports.js";
 import { LESS_GC, type Running, startProgram } from "../program.js";
 import { STOP } from "../signals.js";
+import type { Variables } from "./env.js";
 import { DATABASE_VARIABLE } from "./manifest.js";
 
 /** The tables exist by then, so only a database that has failed since takes this long. */
@@ -25,8 +26,15 @@ export interface Settings {
   isEmbedded: boolean;
 }
 
+/** What a gateway has to restart for. */
+export interface Config {
+  manifest: Buffer;
+  /** Those that the app also has. The gateway only reads others, such as a bucket's keys, from the file. */
+  secrets: Variables;
+}
+
 export class Gateway {
-  readonly manifest: Buffer;
+  readonly config: Config;
   readonly #port: number;
   readonly #running: Running;
   #failure: string | undefined;
@@ -35,23 +43,23 @@ export class Gateway {
    * Creates or updates the tables, however slow the machine is. Throws if a gateway could not use
    * its secrets or its database. Another gateway can serve meanwhile.
    */
-  static async prepare(settings: Settings, manifest: Buffer, signal: AbortSignal): Promise<void> {
+  static async prepare(settings: Settings, config: Config, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const trial = new Gateway(settings, manifest, ["--prepare"]);
+    const trial = new Gateway(settings, config, ["--prepare"]);
     const kill = (): boolean => trial.#running.child.kill("SIGKILL");
     signal.addEventListener("abort", kill);
     const end = await trial.#running.ended.finally(() => signal.removeEventListener("abort", kill));
     if (end !== 0) trial.check();
   }
 
-  constructor(settings: Settings, manifest: Buffer, moreFlags: string[] = []) {
-    this.manifest = manifest;
+  constructor(settings: Settings, config: Config, moreFlags: string[] = []) {
+    this.config = config;
     this.#port = settings.port;
     this.#running = startProgram(settings.program, [...flags(settings), ...moreFlags], {
-      env: environment(settings), stdio: ["pipe", "inherit", "pipe"],
+      env: environment(settings, config.secrets), stdio: ["pipe", "inherit", "pipe"],
     });
     const { child: { stdin, stderr }, ended } = this.#running;
-    stdin?.on("error", () => {}).end(manifest);
+    stdin?.on("error", () => {}).end(config.manifest);
     // A fatal error starts with the program's name, and can have several lines.
     const error: string[] = [];
     if (stderr) {
@@ -118,8 +126,8 @@ function advise(error: string, { secretsFile, isEmbedded }: Settings): string {
 /** The manifest also serves production, so these replace what must differ on a developer's machine. */
 function flags({ port, adminPort, secretsFile, isEmbedded }: Settings): string[] {
   return [
-    "gateway", "--file=-", `--secrets=${secretsFile}`, "--secrets-from-env", "--node-name=dev",
-    `--listen=${HOST}:${port}`, `--admin-listen=${HOST}:${adminPort}`,
+    "gateway", "--file=-", `--secrets=${secretsFile}`, "--secrets-from-env", "--ignore-variables",
+    "--node-name=dev", `--listen=${HOST}:${port}`, `--admin-listen=${HOST}:${adminPort}`,
     "--set=auth.allowedOrigins=['loopback://*']",
     `--set=storage.postgres.urlSecretRef={name: dev, key: ${DATABASE_VARIABLE}}`,
     ...isEmbedded ? ["--set=storage.postgres.caSecretRef="] : [],
@@ -128,12 +136,8 @@ function flags({ port, adminPort, secretsFile, isEmbedded }: Settings): string[]
   ];
 }
 
-/**
- * Secrets in the environment win over the file, as they do in the app. Variables that would set flags,
- * such as STARLING_JOIN, or that are meant for another database, are left out.
- */
-function environment({ databaseUrl, isEmbedded }: Settings): NodeJS.ProcessEnv {
-  const inherited = Object.entries(process.env)
-    .filter(([name]) => !/^STARLING_(?!KEY$)/.test(name) && !(isEmbedded && name.startsWith("PG")));
-  return { ...LESS_GC, ...Object.fromEntries(inherited), [DATABASE_VARIABLE]: databaseUrl };
+/** Variables that are meant for another database are left out. */
+function environment({ databaseUrl, isEmbedded }: Settings, secrets: Variables): NodeJS.ProcessEnv {
+  const inherited = Object.entries(process.env).filter(([name]) => !(isEmbedded && name.startsWith("PG")));
+  return { ...LESS_GC, ...Object.fromEntries(inherited), ...secrets, [DATABASE_VARIABLE]: databaseUrl };
 }

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { type Database, startDatabase } from "../database/index.js";
 import { messageOf } from "../errors.js";
 import { read } from "../files.js";
@@ -10,8 +11,8 @@ import { lock } from "../lock.js";
 import { freePort, HOST, isFree } from "../ports.js";
 import { onStop } from "../signals.js";
 import { App } from "./app.js";
-import { addSecrets, expansions, overrides, setAddress, variables } from "./env.js";
-import { Gateway, type Settings } from "./gateway.js";
+import { addSecrets, overrides, resolveSecrets, setAddress, variables, type Variables } from "./env.js";
+import { type Config, Gateway, type Settings } from "./gateway.js";
 import { exposures, ignore, secretsFile } from "./git.js";
 import { DATABASE_VARIABLE, newSecrets, watch, writeManifest } from "./manifest.js";
 import { DEFAULT_PORT, HELP, type Options, parseOptions } from "./options.js";
@@ -49,7 +50,8 @@ class DevServer {
   #database: Database | undefined;
   #gateway: Gateway | undefined;
   #app: App | undefined;
-  #secretNames: string[] = [];
+  /** The secrets in the environment of the app, which can't change while it runs. */
+  #appSecrets: Variables = {};
 
   constructor(program: string, options: Options, signal: AbortSignal) {
     this.#program = program;
@@ -68,7 +70,7 @@ class DevServer {
     }
     this.#ensureManifest();
     const hasChanged = watch([file, this.#secretsFile]); // a manifest may be wrong for lack of a secret
-    const manifest = this.#loadManifest();
+    const config = this.#loadConfig();
 
     const databaseUrl = this.#options.database ?? await this.#startDatabase();
     this.#setAddress("STARLING_URL", `http://${HOST}:${port}`);
@@ -81,11 +83,14 @@ class DevServer {
       databaseUrl,
       isEmbedded: this.#database !== undefined,
     };
-    let gateway = await this.#startGateway(settings, manifest);
+    let gateway = await this.#startGateway(settings, config);
     const [command, ...args] = this.#options.command;
-    // Only Starling's variables: the app may prefer other files for its own.
-    const env = variables(this.#secretsFile, ["STARLING_URL", DATABASE_VARIABLE, ...this.#secretNames]);
-    if (command) this.#app = new App(command, args, env);
+    if (command) {
+      // Only Starling's variables: the app may prefer other files for its own.
+      const addresses = variables(this.#secretsFile, ["STARLING_URL", DATABASE_VARIABLE]);
+      this.#appSecrets = config.secrets;
+      this.#app = new App(command, args, { ...addresses, ...process.env, ...config.secrets });
+    }
     console.log(summary(settings, file));
 
     while (this.#app?.exitCode === undefined) {
@@ -114,16 +119,19 @@ class DevServer {
   }
 
   /** Returns the manifest if it is valid, after adding the secrets that it needs. */
-  #loadManifest(): Buffer {
+  #loadConfig(): Config {
     const { file } = this.#options;
     if (!existsSync(file)) throw new Error(`not found: ${file}`);
     const manifest = read(file);
-    const secrets = newSecrets(this.#program, file, manifest);
-    reportAdded(addSecrets(this.#secretsFile, secrets), this.#secretsFile);
-    this.#secretNames = Object.keys(secrets);
-    warn(overrides(this.#secretsFile, this.#secretNames));
-    warn(expansions(this.#secretsFile, this.#secretNames));
-    return manifest;
+    const created = newSecrets(this.#program, file, manifest);
+    reportAdded(addSecrets(this.#secretsFile, created), this.#secretsFile);
+    const names = Object.keys(created);
+    warn(overrides(this.#secretsFile, names));
+    const saved = resolveSecrets(this.#secretsFile, names, process.env);
+    const secrets = { ...saved, ...this.#appSecrets };
+    warn(names.filter((name) => saved[name] !== secrets[name])
+      .map((name) => `${name} has changed, but your app and the gateway keep the old one until you start again`));
+    return { manifest, secrets };
   }
 
   #setAddress(name: string, url: string): void {
@@ -138,28 +146,28 @@ class DevServer {
     return this.#database.url;
   }
 
-  async #startGateway(settings: Settings, manifest: Buffer): Promise<Gateway> {
-    await Gateway.prepare(settings, manifest, this.#signal);
+  async #startGateway(settings: Settings, config: Config): Promise<Gateway> {
+    await Gateway.prepare(settings, config, this.#signal);
     await this.#gateway?.stop();
     this.#signal.throwIfAborted();
-    this.#gateway = new Gateway(settings, manifest);
+    this.#gateway = new Gateway(settings, config);
     await this.#gateway.ready(this.#signal);
     return this.#gateway;
   }
 
-  /** Returns a gateway with the saved manifest, or with the previous one if that is wrong. */
+  /** Returns a gateway with the saved manifest and secrets, or with the previous ones if these are wrong. */
   async #apply(settings: Settings, previous: Gateway): Promise<Gateway> {
     try {
-      const manifest = this.#loadManifest();
-      if (manifest.equals(previous.manifest)) return previous;
-      const gateway = await this.#startGateway(settings, manifest);
+      const config = this.#loadConfig();
+      if (isDeepStrictEqual(config, previous.config)) return previous;
+      const gateway = await this.#startGateway(settings, config);
       console.log(`Applied ${this.#options.file}.`);
       return gateway;
     } catch (error) {
       this.#signal.throwIfAborted();
       console.error(`error: ${messageOf(error)}`);
       // Only a gateway that starts finds some mistakes.
-      const gateway = this.#gateway === previous ? previous : await this.#startGateway(settings, previous.manifest);
+      const gateway = this.#gateway === previous ? previous : await this.#startGateway(settings, previous.config);
       console.error("Still running with the previous manifest.");
       return gateway;
     }

@@ -367,10 +367,11 @@ class _Api:
 
         data is up to 2 KiB of JSON for this member's inbox entry and notices; None removes it. With caught_up,
         earlier messages don't count as unread for a new member. hide_past=True hides them from a new member, and
-        fails for one who sees them, or at a gateway that is too old. False shows them again.
+        fails for one who sees them. False shows them again.
         """
         body = _membership(data, role=role, muted=muted, caughtUp=caught_up, hidePast=hide_past)
-        return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member), body))
+        to = path("channels/{}/memberships/{}", channel, member)
+        return _send(t.MembershipAdded, Call("PUT", to, body, confirmed=role is not None))
 
     @_Request
     def update_membership(
@@ -385,12 +386,14 @@ class _Api:
     ) -> Steps[t.MembershipUpdated]:
         """Changes a membership, but never adds it, so it can't undo a ban. updated is False if there is none."""
         body = _membership(data, role=role, muted=muted, hidePast=hide_past)
-        return _send(t.MembershipUpdated, Call("PATCH", path("channels/{}/memberships/{}", channel, member), body))
+        to = path("channels/{}/memberships/{}", channel, member)
+        return _send(t.MembershipUpdated, Call("PATCH", to, body, confirmed=role is not None))
 
     @_Request
     def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:
-        """Deletes a membership, and with it the member's access. After partial, a gateway may not know yet."""
-        return _send(t.MembershipRemoved, Call("DELETE", path("channels/{}/memberships/{}", channel, member)))
+        """Deletes a membership, and with it the member's access. It fails unless all gateways confirm that."""
+        to = path("channels/{}/memberships/{}", channel, member)
+        return _send(t.MembershipRemoved, Call("DELETE", to, confirmed=True))
 
     @_Request
     def set_room(self, channel: t.Id, data: object) -> Steps[t.RoomChanged]:

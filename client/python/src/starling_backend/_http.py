@@ -23,6 +23,8 @@ R = TypeVar("R")
 
 # Gateways remember idempotency keys for two minutes, so a later retry could publish twice.
 _RETRY_FOR = 100
+# Five such pauses outlast the 10 s after which a gateway that has failed no longer counts.
+_CONFIRM_PAUSE_MS = 2000
 
 
 class BackendError(Exception):
@@ -65,6 +67,9 @@ class Call:
     idempotency_key: str | None = None
     everywhere: bool = False
     """Whether to repeat the request until no gateway is missing."""
+    confirmed: bool = False
+    """Whether to repeat the request while the response is partial. The result is that of the first response."""
+    replies: list["Reply"] = field(default_factory=list)
     writer: str | None = None
     """Tells the retries of an opening from other calls with the same key."""
     transfer: bool = False
@@ -206,6 +211,8 @@ class Http:
         except ValueError:  # proxies answer with other things
             body = None
         if response.is_success and isinstance(body, dict):
+            if call.confirmed:
+                return _confirmed(call, body)
             if not (call.everywhere and body.get("missing")):
                 return body
             names = ", ".join(f"{each['gateway']} ({each['reason']})" for each in body["missing"])
@@ -223,6 +230,16 @@ class Http:
         if error.temporary:
             self._current = (index + 1) % len(self._urls)
         return error
+
+
+def _confirmed(call: Call, reply: Reply) -> Reply:
+    call.replies.append(reply)
+    if call.replies[0].get("added"):  # a new member has nothing to lose
+        return reply
+    if reply.get("partial"):
+        detail = "the change is stored, but not all gateways have confirmed it"
+        raise BackendError(503, {"code": "unavailable", "detail": detail, "retryAfterMs": _CONFIRM_PAUSE_MS})
+    return {name: value for name, value in call.replies[0].items() if name != "partial"}
 
 
 def backoff(first: float, failures: int, most: float) -> float:

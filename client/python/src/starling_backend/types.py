@@ -95,11 +95,26 @@ class LastMessage(_From):
     opened: NotRequired[bool]
 
 
+class Quoted(_From):
+    """The original of a quote. If it is gone, it has nothing else but mid."""
+
+    mid: str
+    gone: NotRequired[bool]
+    type: NotRequired[str]
+    payload: NotRequired[Json]
+    ts: NotRequired[int]
+    info: NotRequired[dict[str, Json]]
+    about: NotRequired[str]
+    rev: NotRequired[int]
+    opened: NotRequired[bool]
+
+
 class StoredMessage(LastMessage):
     channel: str
     deleted: NotRequired[bool]
     related: NotRequired[list["StoredMessage"]]
     counts: NotRequired[dict[str, int]]
+    quoted: NotRequired[Quoted]
 
 
 class HistoryPage(TypedDict):
@@ -126,6 +141,7 @@ class InboxEntry(TypedDict):
     room: NotRequired[Json]
     """What set_room has stored."""
     muted: NotRequired[bool]
+    markedUnread: NotRequired[bool]
     mentions: NotRequired[int]
     """The number of unread mentions, if the room's rule has notify."""
     threads: NotRequired[list[str]]
@@ -133,10 +149,13 @@ class InboxEntry(TypedDict):
 
 
 class InboxPage(TypedDict):
-    """unread is the sum over all rooms that are neither muted nor hidden, up to 1,000."""
+    """unread is the sum over all rooms that are neither muted nor hidden, up to 1,000.
+
+    Only the first page has unread, mentions and mentioned.
+    """
 
     entries: list[InboxEntry]
-    unread: int
+    unread: NotRequired[int]
     mentions: NotRequired[int]
     """The sum of the unread mentions in all rooms, up to 1,000."""
     mentioned: NotRequired[list[str]]

@@ -1,14 +1,15 @@
 import { useInbox } from "@starling/client/react";
-import { Confirm, Dialog, Icon, IconButton } from "@starling/ui";
+import { Confirm, Dialog, Icon, IconButton, useOffline } from "@starling/ui";
+import { isSoundOn, setSoundOn } from "@starling/ui/sound";
 import { type SyntheticEvent, useState } from "react";
 import { GENERAL } from "../../shared/events";
 import { api } from "../state/chat";
 import { me, reloadDirectory, type TitledRoom } from "../state/directory";
 import { goTo } from "../state/place";
 
-/** Lets everybody mute, hide or leave a room, and its owner rename or delete it. */
+/** Lets everybody mute, mark, hide or leave a room and turn sounds off, and its owner rename or delete it. */
 export function Settings({ room, muted, hidden }: { room: TitledRoom; muted: boolean; hidden: boolean }) {
-  const inbox = useInbox();
+  const [inbox, isOffline] = [useInbox(), useOffline()];
   const [dialog, setDialog] = useState<"settings" | "leave" | "delete">();
   const [error, setError] = useState("");
   const isMine = room.owner === me?.id;
@@ -22,7 +23,13 @@ export function Settings({ room, muted, hidden }: { room: TitledRoom; muted: boo
     request.then(close, ({ message }: Error) => setError(message));
   }
 
-  const hide = () => inbox.hide(room.channel).then(() => goTo({ channel: GENERAL }));
+  const hide = () => inbox.hide(room.channel).then(() => goTo(null)); // Another room would be marked as read.
+  const markUnread = () => inbox.markUnread(room.channel).then(() => goTo(null));
+
+  function toggleSound() {
+    setSoundOn(!isSoundOn());
+    close();
+  }
 
   function rename(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
@@ -45,19 +52,30 @@ export function Settings({ room, muted, hidden }: { room: TitledRoom; muted: boo
             </form>
           )}
           {error && <p role="alert">{error}</p>}
-          <button className="row" data-focus onClick={() => finish(inbox.mute(room.channel, !muted))}>
+          {isOffline && <p role="alert">You are offline. Muting and hiding need a connection.</p>}
+          <button
+            className="row" data-focus disabled={isOffline} onClick={() => finish(inbox.mute(room.channel, !muted))}
+          >
             <Icon name="muted" />
             <span>
-              {muted ? "Unmute" : "Mute"} <small>While muted, only mentions and replies notify you.</small>
+              {muted ? "Unmute" : "Mute"} <small>While muted, only mentions notify you.</small>
             </span>
           </button>
+          <button className="row" onClick={toggleSound}>
+            <Icon name="sound" /> {isSoundOn() ? "Turn all sounds off" : "Turn sounds on"}
+          </button>
+          {!hidden && (
+            <button className="row" disabled={isOffline} onClick={() => finish(markUnread())}>
+              <Icon name="unread" /> Mark as unread
+            </button>
+          )}
           {hidden && (
-            <button className="row" onClick={() => finish(inbox.hide(room.channel, false))}>
+            <button className="row" disabled={isOffline} onClick={() => finish(inbox.hide(room.channel, false))}>
               <Icon name="hide" /> Show in the list
             </button>
           )}
           {!hidden && room.channel !== GENERAL && (
-            <button className="row" onClick={() => finish(hide())}>
+            <button className="row" disabled={isOffline} onClick={() => finish(hide())}>
               <Icon name="hide" /> <span>Hide <small>It returns with its next message.</small></span>
             </button>
           )}
@@ -93,5 +111,5 @@ export function Leave({ room, onClose }: { room: TitledRoom; onClose: () => void
 
 async function exit(path: string, { channel }: TitledRoom, body?: object): Promise<void> {
   await api(path, { channel, ...body });
-  goTo({ channel: GENERAL });
+  goTo(null);
 }

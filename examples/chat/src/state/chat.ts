@@ -35,13 +35,15 @@ starling.on("error", console.warn);
 
 // All tabs share one session.
 const tabs = new BroadcastChannel("session");
+const SIGNED_OUT = "You have signed out in another tab.";
 tabs.onmessage = ({ data }) => {
-  if (data === "out") void restart("You have signed out in another tab.");
+  if (data === "out") void restart(SIGNED_OUT);
   else location.reload();
 };
 // The Back button must not restore a page from before a sign-out.
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
-starling.on("reset", () => void restart()); // The token was somebody else's.
+// Another tab's sign-out has closed the client, or the token was somebody else's.
+starling.on("reset", () => queueMicrotask(() => void restart(starling.status.phase === "closed" ? SIGNED_OUT : "")));
 
 export function announceSignIn(): void {
   tabs.postMessage("in");
@@ -51,7 +53,8 @@ export function announceSignIn(): void {
 export async function signOut(): Promise<void> {
   await api("session", undefined, { method: "DELETE" });
   tabs.postMessage("out");
-  await restart();
+  // This also erases the unsent messages of closed tabs.
+  await restart("", () => starling.signOut());
 }
 
 /** Why the page has started anew, for the sign-in form. */
@@ -60,10 +63,10 @@ sessionStorage.removeItem("restartReason");
 let isRestarting = false;
 
 /** Forgets everything of the person, including drafts and unsent messages, and starts anew. */
-export async function restart(reason = ""): Promise<void> {
+export async function restart(reason = "", end = () => starling.close()): Promise<void> {
   if (isRestarting) return;
   isRestarting = true;
-  await starling.close();
+  await end();
   sessionStorage.clear();
   sessionStorage.setItem("restartReason", reason);
   location.replace("/");

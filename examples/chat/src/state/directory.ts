@@ -55,7 +55,7 @@ export type TitledRoom = Room & { title: string };
 
 /** Returns the directory. Loads it again if one of these channels or members is new. */
 export function useDirectory(ids: readonly string[] = []) {
-  const { people, rooms } = useStore(directory);
+  const { people, rooms, losses } = useStore(directory);
   useEffect(() => {
     const isKnown = (id: string) => people.some((p) => p.id === id) || rooms.some(({ channel }) => channel === id);
     const unknown = ids.filter((id) => !asked.has(id) && !isKnown(id));
@@ -81,5 +81,5 @@ export function useDirectory(ids: readonly string[] = []) {
     return found && { ...found, title: found.name ?? person(found.person).name };
   }
 
-  return { people, person, room };
+  return { people, person, room, losses };
 }

@@ -1,5 +1,5 @@
 // Package apitest validates requests and responses of the HTTP API against its OpenAPI document in
-// tests. It supports only the OpenAPI features that the document uses.
+// tests, and frames against their JSON Schema. It supports only the features that these files use.
 package apitest
 
 import (

@@ -98,7 +98,7 @@ func decodeOthers(batches []postgres.Progress) (list []Past) {
 	for _, p := range batches {
 		has, _, err := decodeProgress(p)
 		if err == nil {
-			list = append(list, Past{Past: log.Past{Logs: has.Logs, Clean: p.Clean}, Token: p.Token})
+			list = append(list, Past{Logs: has.Logs, Clean: p.Clean, Token: p.Token})
 		}
 	}
 	return list

@@ -70,7 +70,7 @@ func TestOldBatchCausesNoGap(t *testing.T) {
 	b := writer.write()
 	c.pass(10 * time.Hour)
 	c.stop(writer)
-	g.Examine([]archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+	g.Examine([]archiver.Past{{Logs: b.Logs, Token: b.Token}})
 	assert.Equal(t, breaks, g.log.Breaks(), "subscribers get a gap for each break")
 }
 
@@ -85,7 +85,7 @@ func TestNextArchiverSendsNoSecondGap(t *testing.T) {
 	c.crash(alone)
 	past := func(number uint64) archiver.Past {
 		logs := []log.Progress{{Boot: alone.boot, Number: number, Seen: c.now.UnixMilli()}}
-		return archiver.Past{Past: log.Past{Logs: logs, Clean: true}, Token: [16]byte{0, byte(number)}}
+		return archiver.Past{Logs: logs, Clean: true, Token: [16]byte{0, byte(number)}}
 	}
 	status.Logs = past(5).Logs
 	g.Receive(alone.boot, &status)
@@ -97,7 +97,7 @@ func TestNextArchiverSendsNoSecondGap(t *testing.T) {
 	require.Len(t, breaks, len(before)+1)
 	b := g.write()
 	c.stop(g)
-	next.Examine([]archiver.Past{last, {Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+	next.Examine([]archiver.Past{last, {Logs: b.Logs, Token: b.Token}})
 	assert.Equal(t, breaks, next.log.Breaks())
 }
 

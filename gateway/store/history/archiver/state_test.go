@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -155,8 +155,10 @@ func (h host) GivenUp()                                              { h.c.t.Err
 // publish appends a message with a payload of some bytes.
 func (g *gateway) publish(channel string, bytes int) message.Message {
 	g.c.count++
-	m := message.Message{Channel: channel, Type: "chat", MID: fmt.Sprint(g.c.count), Payload: make([]byte, bytes)}
-	m.At = g.c.now.UnixMilli()
+	m := message.Message{
+		Channel: channel, Type: "chat", MID: fmt.Sprint(g.c.count), Payload: make([]byte, bytes),
+		At: g.c.now.UnixMilli(),
+	}
 	g.log.Append(&m, nil)
 	return m
 }
@@ -401,7 +403,7 @@ func TestChecksumOfRules(t *testing.T) {
 
 // past returns what the archive has after a batch.
 func (g *gateway) past(b *archiver.Batch) *archiver.Past {
-	p := &archiver.Past{Past: log.Past{Logs: b.Logs, Clean: true, Breaks: g.log.Breaks()}, Kept: b.Kept, Token: b.Token}
+	p := &archiver.Past{Logs: b.Logs, Clean: true, Breaks: g.log.Breaks(), Kept: b.Kept, Token: b.Token}
 	for _, m := range b.Messages {
 		p.Messages, p.Newest = append(p.Messages, m.Message()), m.Position.At
 	}
@@ -551,7 +553,7 @@ func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {
 		writer.publish("k", 1)
 		c.settle()
 		b := writer.write()
-		late.Examine([]archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+		late.Examine([]archiver.Past{{Logs: b.Logs, Token: b.Token}})
 	}
 	for _, g := range []*gateway{writer, second} {
 		g.log.Up(late.boot)
@@ -585,7 +587,7 @@ func TestANewArchiverSendsTheGapForAGatewayThatStoppedBeforeItsStart(t *testing.
 	writer.log.Died(lone.boot)
 	second.log.Died(lone.boot)
 
-	batches := []archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}}
+	batches := []archiver.Past{{Logs: b.Logs, Token: b.Token}}
 	next := c.join(1)
 	require.True(t, next.IsArchiver())
 	next.Examine(batches)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -57,10 +57,8 @@ type version struct {
 func newDatabase(s *simulation) *database {
 	return &database{
 		s: s, delay: 5 * ms, undeleted: make(map[int]int64),
-		records: records{
-			rows: make(map[int]*message.Message), changes: make(map[int]*message.Message),
-			tokens: map[[16]byte]bool{{}: true},
-		},
+		rows: make(map[int]*message.Message), changes: make(map[int]*message.Message),
+		tokens: map[[16]byte]bool{{}: true},
 	}
 }
 
@@ -86,7 +84,7 @@ func (d *database) write(b *archiver.Batch, breaks []uint64, clean bool) bool {
 	d.last = b.Status
 	binary.BigEndian.PutUint64(d.last.Token[:], uint64(d.batches))
 	d.tokens[d.last.Token], d.breaks, d.clean = true, breaks, clean
-	batch := archiver.Past{Past: log.Past{Logs: b.Logs, Clean: clean}, Token: d.last.Token}
+	batch := archiver.Past{Logs: b.Logs, Clean: clean, Token: d.last.Token}
 	d.latest = append(d.others(writerOf(&batch)), batch)
 	return true
 }

@@ -3,7 +3,7 @@ package log
 import (
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // changes has the edits and deletions. Each is an entry of its own, so that clients that resume get

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // A clock gives messages their times, and knows up to which time all of them are here. All times

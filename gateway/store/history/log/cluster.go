@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -51,7 +51,7 @@ func (c *cluster) known(boot hub.Boot) *gateway {
 func (c *cluster) gateway(boot hub.Boot) *gateway {
 	o := c.known(boot)
 	if o == nil {
-		o = &gateway{boot: boot, feed: feed{isBehind: true}}
+		o = &gateway{boot: boot, isBehind: true}
 		c.others[boot] = o
 		at, _ := slices.BinarySearchFunc(c.list, boot, func(o *gateway, b hub.Boot) int { return cmp.Compare(o.boot, b) })
 		c.list = slices.Insert(c.list, at, o)

@@ -93,7 +93,7 @@ func DecodeRecords(body []byte) (*Records, error) {
 		out.Retried = r.Uint64s()
 	}
 	if len(r.Rest) > 0 {
-		out.Missed = &Missed{Last: r.Uvarint(), Gap: Gap{Since: int64(r.Uvarint()), Until: int64(r.Uvarint())}}
+		out.Missed = &Missed{Last: r.Uvarint(), Since: int64(r.Uvarint()), Until: int64(r.Uvarint())}
 	}
 	if r.Err != nil {
 		return nil, fmt.Errorf("reading records: %w", r.Err)
@@ -107,15 +107,13 @@ const (
 	flagAnswers
 	flagLeaves
 	flagReplica
-	// flagEchoes is always set. Without it, 86969ebb would not wait for [Inventory.Echo].
-	flagEchoes
 )
 
 // Encode returns the inventory as a frame for another gateway.
 func (i *Inventory) Encode() []byte {
 	b := []byte{
 		codec.Flag(i.Asks, flagAsks) | codec.Flag(i.Answers, flagAnswers) | codec.Flag(i.Leaves, flagLeaves) |
-			codec.Flag(i.Replica, flagReplica) | flagEchoes,
+			codec.Flag(i.Replica, flagReplica),
 	}
 	b = appendTexts(b, i.Patterns)
 	b = binary.AppendUvarint(b, uint64(len(i.Logs)))

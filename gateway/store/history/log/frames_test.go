@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -25,8 +25,7 @@ func requireFormat[T interface{ Encode() []byte }](t *testing.T, decode func([]b
 	require.ErrorIs(t, err, codec.ErrTruncated)
 }
 
-// Frames are exchanged between releases. Those of 86969ebb must decode, and new fields only
-// follow at the end.
+// Frames are exchanged between releases. Optional fields follow at the end.
 func TestFormatOfRecords(t *testing.T) {
 	const earlier = "0000000000000007" + "050801" + "01" + "0161" + "06e807" +
 		"01" + "12" + "0000000000000008" + "00000000000003e9" + "6d31" + "0204" + "06" + "0801"
@@ -46,7 +45,7 @@ func TestFormatOfRecords(t *testing.T) {
 	requireFormat(t, log.DecodeRecords, r, earlier+"01026d30")
 	r.Open, r.Retried = nil, []uint64{8}
 	requireFormat(t, log.DecodeRecords, r, earlier+"00"+"01"+"0000000000000008")
-	r.Retried, r.Missed = nil, &log.Missed{Last: 6, Gap: log.Gap{Since: 1, Until: 1000}}
+	r.Retried, r.Missed = nil, &log.Missed{Last: 6, Since: 1, Until: 1000}
 	requireFormat(t, log.DecodeRecords, r, earlier+"00"+"00"+"0601e807")
 	got, err := log.DecodeRecords(append(r.Encode(), 1, 2, 3))
 	require.NoError(t, err)
@@ -57,9 +56,9 @@ func TestFormatOfInventories(t *testing.T) {
 	requireFormat(t, log.DecodeInventory, &log.Inventory{
 		Asks: true, Replica: true, Patterns: []string{"*"}, Breaks: []uint64{255},
 		Logs: []log.Extent{{Boot: 7, State: 1, Has: 8, Floor: 2, Age: 2 * time.Second}},
-	}, "19"+"01"+"012a"+"01"+"0000000000000007"+"01"+"0802d00f"+"01"+"00000000000000ff"+"000000")
+	}, "09"+"01"+"012a"+"01"+"0000000000000007"+"01"+"0802d00f"+"01"+"00000000000000ff"+"000000")
 
-	const earlier = "10" + "00" + "01" + "0000000000000007" + "01" + "080000" + "00" + "00" + "00"
+	const earlier = "00" + "00" + "01" + "0000000000000007" + "01" + "080000" + "00" + "00" + "00"
 	i := &log.Inventory{Logs: []log.Extent{{Boot: 7, State: 1, Has: 8}}}
 	requireFormat(t, log.DecodeInventory, i, earlier+"00")
 	i.Watermark = 1000

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -260,8 +260,8 @@ func TestAnotherGatewayBeginsTheHistory(t *testing.T) {
 	require.False(t, s.NeedsPast())
 
 	original := message.Message{
-		Position: message.Position{At: s.now.UnixMilli() - 1000, Boot: stopped, Number: 1},
-		Channel:  "r", Type: "m", Payload: []byte("1"), MID: "original", Key: "retry",
+		At: s.now.UnixMilli() - 1000, Boot: stopped, Number: 1,
+		Channel: "r", Type: "m", Payload: []byte("1"), MID: "original", Key: "retry",
 	}
 	s.Restore(&Past{
 		Logs:     []Progress{{Boot: stopped, Number: 1, Seen: original.At}},

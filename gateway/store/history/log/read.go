@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // Stored is an entry as it was when it was read. It is still encoded, so that the lock is not held

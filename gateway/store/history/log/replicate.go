@@ -3,7 +3,7 @@ package log
 import (
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // If two gateways accept a publish and its retry, two logs have that message. Each gateway hides

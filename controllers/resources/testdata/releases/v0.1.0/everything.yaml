@@ -32,7 +32,7 @@ template:
       - --listen=:8080
       - --admin-listen=:9090
       - --mesh-listen=:7946
-      - --join=chat-gateway-mesh.web.svc:7946
+      - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
       - --mesh-key-file=/etc/starling/mesh/keys
       - --log-format=json
       - --secrets=/etc/starling/secrets
@@ -53,6 +53,11 @@ template:
             fieldPath: status.podIP
       - name: GOMEMLIMIT
         value: "3865470566"
+      - name: POD_NAMESPACE
+        valueFrom:
+          fieldRef:
+            apiVersion: v1
+            fieldPath: metadata.namespace
       image: registry.example.com/gateway:v1
       imagePullPolicy: Always
       livenessProbe:
@@ -99,8 +104,8 @@ template:
       - mountPath: /etc/starling/mesh
         name: mesh-key
         readOnly: true
-      - mountPath: /etc/starling/secrets
-        name: secrets
+      - mountPath: /etc/starling/secrets/chat-jwt
+        name: secrets-c30677a3fb4e
         readOnly: true
     enableServiceLinks: false
     imagePullSecrets:
@@ -117,6 +122,14 @@ template:
     tolerations:
     - key: a
       operator: Exists
+    - effect: NoExecute
+      key: node.kubernetes.io/not-ready
+      operator: Exists
+      tolerationSeconds: 30
+    - effect: NoExecute
+      key: node.kubernetes.io/unreachable
+      operator: Exists
+      tolerationSeconds: 30
     topologySpreadConstraints:
     - labelSelector:
         matchLabels:
@@ -133,12 +146,22 @@ template:
         - key: key
           path: keys
         secretName: own-mesh
-    - name: secrets
+    - name: secrets-c30677a3fb4e
       projected:
-        defaultMode: 292
+        defaultMode: 0
         sources:
+        - downwardAPI:
+            items:
+            - fieldRef:
+                apiVersion: v1
+                fieldPath: metadata.name
+              path: '@mounted'
+        - secret:
+            name: chat-jwt
         - secret:
             items:
             - key: key
-              path: chat-jwt/key
+              mode: 292
+              path: key
             name: chat-jwt
+            optional: true

@@ -42,7 +42,7 @@ template:
       - --listen=:8080
       - --admin-listen=:9090
       - --mesh-listen=:7946
-      - --join=chat-gateway-mesh.web.svc:7946
+      - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
       - --mesh-key-file=/etc/starling/mesh/keys
       - --log-format=json
       - --secrets=/etc/starling/secrets
@@ -63,6 +63,11 @@ template:
             fieldPath: status.podIP
       - name: GOMEMLIMIT
         value: "966367641"
+      - name: POD_NAMESPACE
+        valueFrom:
+          fieldRef:
+            apiVersion: v1
+            fieldPath: metadata.namespace
       image: registry.example.com/gateway:v1
       livenessProbe:
         failureThreshold: 3
@@ -109,8 +114,11 @@ template:
       - mountPath: /etc/starling/mesh
         name: mesh-key
         readOnly: true
-      - mountPath: /etc/starling/secrets
-        name: secrets
+      - mountPath: /etc/starling/secrets/chat-jwt
+        name: secrets-c30677a3fb4e
+        readOnly: true
+      - mountPath: /etc/starling/secrets/chat-jwt-next
+        name: secrets-aa022c107c34
         readOnly: true
     enableServiceLinks: false
     securityContext:
@@ -119,6 +127,15 @@ template:
         type: RuntimeDefault
     serviceAccountName: chat-gateway
     terminationGracePeriodSeconds: 50
+    tolerations:
+    - effect: NoExecute
+      key: node.kubernetes.io/not-ready
+      operator: Exists
+      tolerationSeconds: 30
+    - effect: NoExecute
+      key: node.kubernetes.io/unreachable
+      operator: Exists
+      tolerationSeconds: 30
     topologySpreadConstraints:
     - labelSelector:
         matchLabels:
@@ -137,17 +154,41 @@ template:
         - key: keys
           path: keys
         secretName: chat-gateway-mesh-key
-    - name: secrets
+    - name: secrets-c30677a3fb4e
       projected:
-        defaultMode: 292
+        defaultMode: 0
         sources:
-        - secret:
+        - downwardAPI:
             items:
-            - key: key
-              path: chat-jwt/key
+            - fieldRef:
+                apiVersion: v1
+                fieldPath: metadata.name
+              path: '@mounted'
+        - secret:
             name: chat-jwt
         - secret:
             items:
-            - key: public.pem
-              path: chat-jwt-next/public.pem
+            - key: key
+              mode: 292
+              path: key
+            name: chat-jwt
+            optional: true
+    - name: secrets-aa022c107c34
+      projected:
+        defaultMode: 0
+        sources:
+        - downwardAPI:
+            items:
+            - fieldRef:
+                apiVersion: v1
+                fieldPath: metadata.name
+              path: '@mounted'
+        - secret:
             name: chat-jwt-next
+        - secret:
+            items:
+            - key: public.pem
+              mode: 292
+              path: public.pem
+            name: chat-jwt-next
+            optional: true

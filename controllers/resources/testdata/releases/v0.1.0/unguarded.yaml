@@ -42,7 +42,7 @@ template:
       - --listen=:8080
       - --admin-listen=:9090
       - --mesh-listen=:7946
-      - --join=chat-gateway-mesh.web.svc:7946
+      - --join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946
       - --mesh-key-file=/etc/starling/mesh/keys
       - --log-format=json
       command:
@@ -60,6 +60,11 @@ template:
           fieldRef:
             apiVersion: v1
             fieldPath: status.podIP
+      - name: POD_NAMESPACE
+        valueFrom:
+          fieldRef:
+            apiVersion: v1
+            fieldPath: metadata.namespace
       image: registry.example.com/gateway:v1
       livenessProbe:
         failureThreshold: 3
@@ -108,6 +113,15 @@ template:
         type: RuntimeDefault
     serviceAccountName: chat-gateway
     terminationGracePeriodSeconds: 50
+    tolerations:
+    - effect: NoExecute
+      key: node.kubernetes.io/not-ready
+      operator: Exists
+      tolerationSeconds: 30
+    - effect: NoExecute
+      key: node.kubernetes.io/unreachable
+      operator: Exists
+      tolerationSeconds: 30
     topologySpreadConstraints:
     - labelSelector:
         matchLabels:
