@@ -73,9 +73,13 @@ func TestRemoveFromAChannel(t *testing.T) {
 	gws := serveCluster(t, 2, nil)
 	a, b := gws[0], gws[1]
 	ann, phone, laptop := a.member("ann"), a.member("bob"), b.member("bob")
+	ann.join("r")
 	stream := b.follow("member=bob&channel=r&presence=none", nil)
 	stream.expect(protocol.StreamJoined)
-	ann.join("r")
+	ann.expect("presence:join")
+	eventually(t, func() bool { // the reply to a join can precede its member's presence on other gateways
+		return strings.Contains(string(b.api("GET", "/v1/channels/r/members", "").Body), "ann")
+	}, "both gateways know both members")
 	for _, p := range []*peer{phone, laptop} {
 		p.join("r")
 		p.join("q")
