@@ -10,17 +10,18 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // replicate returns a function that fails over to a replica with everything up to now.
-func (r *roomsTest) replicate() (failOver func()) {
-	r.db.Stop()
-	replica := r.db.Backup()
-	r.db.Start()
+func replicate(db *postgrestest.Server) (failOver func()) {
+	db.Stop()
+	replica := db.Backup()
+	db.Start()
 	return func() {
-		r.db.Stop()
-		r.db.Data = replica
-		r.db.Start()
+		db.Stop()
+		db.Data = replica
+		db.Start()
 	}
 }
 
@@ -29,7 +30,7 @@ func TestRemovalsAndRolesOutliveAFailover(t *testing.T) {
 	r := startRooms(t, 2)
 	r.add("chat:1", "ann", "ben", "cleo", "dan", "eve")
 	r.awaitChanges()
-	failOver := r.replicate()
+	failOver := replicate(r.db)
 	for _, change := range [][3]string{{"DELETE", "ann"}, {"PATCH", "ben", `{"role":"silenced"}`}} {
 		eventually(t, func() bool {
 			return r.gws[0].api(change[0], "/v1/channels/chat:1/memberships/"+change[1], change[2]).Status == http.StatusOK
@@ -67,7 +68,7 @@ func TestRefusedTokensStayRefused(t *testing.T) {
 		t.Helper()
 		eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.renewals")[0] == n }, "renewals are stored")
 	}
-	failOver := r.replicate()
+	failOver := replicate(r.db)
 	eventually(t, func() bool { return r.gws[0].renewIsConfirmed("ann") }, "the database is back")
 	failOver()
 	stored("1")

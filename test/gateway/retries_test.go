@@ -107,6 +107,44 @@ func TestOnlyLateRetriesWaitForTheDatabase(t *testing.T) {
 	require.Equal(t, []string{"before", "during"}, s.texts("chat", ""))
 }
 
+// The gateways still know the message's key, but neither they nor the replica have the message.
+func TestALateRetryRestoresAMessageThatAFailoverHasLost(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	gws := serveCluster(t, 2, keepIn(t, db.URL()))
+	ann, _ := enter(gws[0], "ann", "chat")
+	retryAfter(ann, "before", time.Second)
+	failOver := replicate(db)
+	mids := map[string]string{}
+	for _, text := range []string{"lost", "deleted"} {
+		mids[text] = retryAfter(ann, text, time.Second).MID
+	}
+	gws[0].retried("DELETE", "/v1/channels/chat/messages/"+mids["deleted"], "").ok(new(any))
+	for n := range 10 { // the memory has room for five
+		retryAfter(ann, fmt.Sprint(n), time.Second)
+	}
+	failOver()
+
+	await := func(p *peer, typ string) (f frame) {
+		for f.Type != typ {
+			f = p.next()
+		}
+		return f
+	}
+	await(ann, "gap")
+	ann, _ = enter(gws[1], "ann", "chat")
+	attempt(ann, "like", map[string]any{"type": "like", "about": mids["lost"]})
+	bob, _ := enter(gws[0], "bob", "chat")
+	for range 2 {
+		require.Equal(t, mids["lost"], retryAfter(ann, "lost", time.Minute).MID)
+	}
+	require.Equal(t, mids["lost"], await(bob, "m").MID)
+	await(bob, "gap") // only a page has the earlier like
+	require.Equal(t, "too_late", retryAfter(ann, "deleted", time.Minute).Code)
+	const restored = `SELECT payload #>> '{}' FROM starling.messages WHERE payload::text IN ('"lost"', '"deleted"')`
+	require.Equal(t, []string{"lost"}, db.SQL(restored))
+}
+
 func TestALateRetryIsRefusedIfItsMessageMayHaveExpired(t *testing.T) {
 	t.Parallel()
 	db := postgrestest.Start(t)

@@ -174,6 +174,9 @@ type Message struct {
 	// repeats is the ID of the message whose key this one has, if that has saved it a check, or
 	// if it is a late retry. It must not be published, even if the key is forgotten meanwhile.
 	repeats string
+	// restores is the lost message whose key this one has. It is published under the same ID, because
+	// other gateways would hide any other as a copy, and clients may still show it.
+	restores *history.Lost
 }
 
 // ErrKeyReused is returned if a message has the idempotency key of a different one.
@@ -190,10 +193,14 @@ func (a *Actions) Publish(m Message) (mid string, duplicate bool, err error) {
 	if scope.MID = m.MID; scope.MID == "" {
 		scope.MID = a.opts.NextID()
 	}
-	if m.repeats != "" {
+	switch {
+	case m.restores != nil:
+		scope.MID = m.restores.MID
+		defer a.opts.History.Restored(m.restores)
+	case m.repeats != "":
 		scope.MID, duplicate = m.repeats, true
 		a.metrics.duplicates.Inc()
-	} else if scope.Key != "" {
+	case scope.Key != "":
 		var first string
 		first, duplicate = a.opts.Keys.Remember(scope.From, m.Channel, scope.Key, scope.MID)
 		if m.MID == "" {

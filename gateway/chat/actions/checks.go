@@ -283,7 +283,10 @@ func (c *Client) CheckPublish(m *Message) *protocol.Error {
 	if m.repeats != "" || !a.opts.Checks.Covers(checks.Message, m.Channel) {
 		return nil
 	}
-	if m.repeats = a.opts.Keys.First(member, m.Channel, m.Scope.Key); m.repeats != "" {
+	if m.restores == nil { // otherwise, it is published again, and may have another payload by now
+		m.repeats = a.opts.Keys.First(member, m.Channel, m.Scope.Key)
+	}
+	if m.repeats != "" {
 		return nil
 	}
 	check := checks.Check{Member: member, Channel: m.Channel, Type: m.Type, Payload: m.Payload, About: m.Scope.About}

@@ -30,7 +30,9 @@ func (c *Client) FindFirstAttempt(m *Message, age time.Duration) *protocol.Error
 		return nil
 	}
 	a, member, key := c.actions, c.memberIn(m.Channel), m.Scope.Key
-	if m.repeats = a.opts.Keys.First(member, m.Channel, key); m.repeats != "" {
+	first := a.opts.Keys.First(member, m.Channel, key)
+	if first != "" && !a.opts.History.MayHaveLost(m.Channel) {
+		m.repeats = first
 		return nil
 	}
 	if !a.HasHistory(m.Channel) {
@@ -43,7 +45,7 @@ func (c *Client) FindFirstAttempt(m *Message, age time.Duration) *protocol.Error
 	mid := a.opts.History.FindInMemory(m.Channel, member, key)
 	if mid == "" {
 		var err *protocol.Error
-		if mid, err = c.findInTable(m, age); err != nil || mid == "" {
+		if mid, err = c.findInTable(m, age, first); err != nil || mid == "" {
 			return err
 		}
 	}
@@ -51,13 +53,20 @@ func (c *Client) FindFirstAttempt(m *Message, age time.Duration) *protocol.Error
 	return nil
 }
 
-func (c *Client) findInTable(m *Message, age time.Duration) (mid string, _ *protocol.Error) {
+// findInTable returns the ID of a retry's first attempt, or "" if that is not stored. first is the
+// ID that the gateway remembers for the key, if any. If that message is lost, the retry restores it.
+func (c *Client) findInTable(m *Message, age time.Duration, first string) (mid string, _ *protocol.Error) {
 	a, member := c.actions, c.memberIn(m.Channel)
 	var failed error
 	refused := c.await(m.Channel, func() error {
 		ctx, cancel := context.WithTimeout(fair.For(a.ctx, member), MaxWait)
 		defer cancel()
 		mid, failed = a.opts.History.FindInTable(ctx, m.Channel, member, m.Scope.Key, age)
+		if mid == "" && failed == nil && first != "" {
+			if m.restores, failed = a.opts.History.FindLost(ctx, m.Channel, first); m.restores == nil {
+				mid = first
+			}
+		}
 		return nil // a failure of the database must not hold up the channel's other messages
 	})
 	switch {

@@ -23,9 +23,13 @@ func (h *History) FindInMemory(channel, member, key string) (mid string) {
 	return list[0].MID
 }
 
+// MayHaveLost reports whether a channel's messages may have left the memory without having a row,
+// as after a failover. Gateways still know the keys of such messages.
+func (h *History) MayHaveLost(channel string) bool { return h.IsKept(channel) && h.log.HasLost() }
+
 // FindInTable is like [History.FindInMemory] for a message whose first attempt had some age. Call
 // it afterwards, because a message only leaves the memory once it has its row. The result is only
-// "" if the message was never stored. Otherwise, the error is [ErrTooLate] or that of the database.
+// "" if the message is not stored. Otherwise, the error is [ErrTooLate] or that of the database.
 func (h *History) FindInTable(ctx context.Context, channel, member, key string, age time.Duration) (string, error) {
 	if !h.IsKept(channel) || age > postgres.LateRetries-clockSlack/2 {
 		return "", ErrTooLate
@@ -44,4 +48,35 @@ func (h *History) FindInTable(ctx context.Context, channel, member, key string, 
 		return "", ErrTooLate
 	}
 	return mid, err
+}
+
+// Lost is a message that was accepted, but that no gateway and no row has any more.
+type Lost struct {
+	MID string
+	// hasEvents is set if reactions or replies have outlived it.
+	hasEvents bool
+}
+
+// FindLost returns nil unless the message that was accepted under an ID is lost. If it was deleted
+// before that, the error is [ErrTooLate].
+func (h *History) FindLost(ctx context.Context, channel, mid string) (*Lost, error) {
+	if _, err := h.Find(ctx, channel, mid); !errors.Is(err, ErrNotFound) {
+		return nil, err
+	}
+	if h.IsDeleted(channel, mid) {
+		return nil, ErrTooLate
+	}
+	_, hasEvents, err := h.fromTable(ctx, postgres.Query{Channel: channel, About: &mid})
+	if err != nil {
+		return nil, err
+	}
+	return &Lost{mid, hasEvents}, nil
+}
+
+// Restored records that a lost message was published again. If events about it are older than it is
+// now, subscribers get a gap, because only a page attaches those.
+func (h *History) Restored(m *Lost) {
+	if m.hasEvents {
+		h.log.Miss([]uint64{uint64(h.cfg.Boot) ^ uint64(time.Now().UnixNano())}, "a lost message was restored")
+	}
 }
