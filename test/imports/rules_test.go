@@ -24,7 +24,7 @@ const topLevel = "test hack examples cmd bench client controllers gateway intern
 // groups are the folders of gateway/, from top to bottom. Programs import gateway/checks, which
 // only has types, so it cannot move into a group.
 const groups = "gateway/ops gateway/edge gateway/chat gateway/checks gateway/store gateway/mesh gateway/auth " +
-	"gateway/protocol gateway/message gateway/words gateway/base"
+	"gateway/portable gateway/protocol gateway/message gateway/words gateway/base"
 
 // groupRules allow each group only itself and those below it, and no folder outside the groups.
 func groupRules() []rule {
@@ -49,7 +49,7 @@ func rules() []rule {
 		{"gateway", "api", "api/settings", "the gateway knows its settings, but not the RealtimeCluster"},
 		{"gateway/message", ".", "gateway/base/codec gateway/base/rawjson hub", "messages have no I/O"},
 		{"gateway/store/history/log", ".", "gateway/base/codec gateway/base/rawjson gateway/message hub", "the log knows neither mesh nor archive"},
-		{"gateway/store/postgres", ".", "gateway/base gateway/message gateway/words gateway/store/dedupe hub internal/meter", "the SQL knows no gateways"},
+		{"gateway/store/postgres", ".", "gateway/base gateway/message gateway/portable gateway/words gateway/store/dedupe hub internal/meter", "the SQL knows no gateways"},
 		{"gateway/store/history gateway/store/marks", "gateway/mesh", forReplicas, "the mesh only carries their frames"},
 		{"gateway/mesh/ask gateway/mesh/replica gateway/mesh/roster gateway/mesh/wire", parts, "", meshParts},
 		{"gateway/mesh/presence", parts, "gateway/mesh/presence", meshParts},

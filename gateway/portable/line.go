@@ -1,0 +1,89 @@
+// Package portable defines the lines in which a chat is imported and exported. It has no I/O.
+package portable
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// A Kind says what a [Line] describes.
+type Kind string
+
+// The kinds of lines.
+const (
+	Room       Kind = "room"
+	Membership Kind = "membership"
+	Message    Kind = "message"
+)
+
+// OwnID begins an id that is one of our message IDs, as in an export. An import keeps the rest as
+// the message's ID, instead of deriving one.
+const OwnID = "mid:"
+
+// A Line is a room, a membership or a message. The ids of messages are those of their source, and
+// only need to be unique within their channel.
+type Line struct {
+	Kind    Kind   `json:"kind"`
+	Channel string `json:"channel"`
+	// Data is that of a room or a membership.
+	Data json.RawMessage `json:"data,omitempty"`
+
+	// The fields of a membership. Read is the id of the last message that the member has read.
+	Member       string    `json:"member,omitempty"`
+	Role         string    `json:"role,omitempty"`
+	Since        time.Time `json:"since,omitzero"`
+	Read         string    `json:"read,omitempty"`
+	HiddenUntil  time.Time `json:"hiddenUntil,omitzero"`
+	Muted        bool      `json:"muted,omitempty"`
+	Hidden       bool      `json:"hidden,omitempty"`
+	MarkedUnread bool      `json:"markedUnread,omitempty"`
+
+	// The fields of a message. About, and "quote" in the payload, are ids of other messages. Type
+	// defaults to "message". A deleted message has no payload, and holds the place of its replies.
+	ID      string          `json:"id,omitempty"`
+	At      time.Time       `json:"at,omitzero"`
+	From    string          `json:"from,omitempty"`
+	Info    json.RawMessage `json:"info,omitempty"`
+	Type    string          `json:"type,omitempty"`
+	Payload json.RawMessage `json:"payload,omitempty"`
+	About   string          `json:"about,omitempty"`
+	Edited  bool            `json:"edited,omitempty"`
+	Deleted bool            `json:"deleted,omitempty"`
+}
+
+// An Import is the body of POST /v1/import.
+type Import struct {
+	Lines []Line `json:"lines"`
+	// Start is how many lines of the source came before these. It orders messages with equal times.
+	Start int64 `json:"start,omitempty"`
+	// DryRun only reports what would happen.
+	DryRun bool `json:"dryRun,omitempty"`
+}
+
+// A Result says what became of an [Import]. Each line is counted in Imported, or listed once.
+type Result struct {
+	Imported Counts `json:"imported"`
+	// Existing has the indexes of the lines that change nothing, because they were imported before, or
+	// what they describe was changed or removed here.
+	Existing []int     `json:"existing"`
+	Refused  []Refusal `json:"refused"`
+}
+
+// Counts are numbers of lines.
+type Counts struct {
+	Rooms       int `json:"rooms"`
+	Memberships int `json:"memberships"`
+	Messages    int `json:"messages"`
+}
+
+// A Refusal says why the line with this index was not imported.
+type Refusal struct {
+	Index  int    `json:"index"`
+	Detail string `json:"detail"`
+}
+
+// A Page is the response to GET /v1/export. Next is the cursor of the following page, if any.
+type Page struct {
+	Lines []Line `json:"lines"`
+	Next  string `json:"next,omitempty"`
+}
