@@ -50,9 +50,15 @@ type APIKey struct {
 	channels []pattern // empty allows all
 }
 
-// Members allows sending events to members, looking them up and disconnecting them. Only API keys
-// can have it.
-const Members Action = 1 << 7
+// Only API keys can have these actions.
+const (
+	// Members allows sending events to members, looking them up and disconnecting them.
+	Members Action = 1 << (7 + iota)
+	// Import allows importing rooms, memberships and messages, and uploading their files.
+	Import
+	// Export allows exporting them, and downloading their files.
+	Export
+)
 
 // Allows reports whether the key allows an action in a channel. If channel is empty, it reports
 // whether the key allows the action in some channel.
@@ -181,9 +187,11 @@ func (k *APIKey) limit(fields []string) error {
 		for name := range strings.SplitSeq(fields[0], ",") {
 			action := map[string]Action{
 				"publish": Publish, "presence": Presence, "history": History, "edit": Edit, "members": Members,
+				"import": Import, "export": Export,
 			}[name]
 			if action == 0 {
-				return fmt.Errorf(`actions must be "publish", "presence", "history", "edit" or "members", got %.40q`, name)
+				return fmt.Errorf(`actions must be "publish", "presence", "history", "edit", "members", "import" or "export", `+
+					"got %.40q", name)
 			}
 			k.actions |= action
 		}

@@ -58,7 +58,7 @@ func TestInvalidAPIKeysAreNotQuoted(t *testing.T) {
 	for line, want := range map[string]string{
 		firstAPIKey[:31]:                                `line 2: key of "backend" must have 32 to 512 characters, got 31`,
 		"shop " + firstAPIKey + " publish a b":          "got 5 words",
-		"shop " + firstAPIKey + " publish,join":         `actions must be "publish", "presence", "history", "edit" or "members", got "join"`,
+		"shop " + firstAPIKey + " publish,join":         `actions must be "publish", "presence", "history", "edit", "members", "import" or "export", got "join"`,
 		"shop " + firstAPIKey + " publish a,,b":         `channel "": pattern must not be empty`,
 		"shop " + firstAPIKey + " publish user:{sub}":   "pattern must not refer to claims",
 		"shop " + firstAPIKey[:31]:                      `key of "shop" must have 32 to 512 characters, got 31`,

@@ -10,7 +10,7 @@ import (
 )
 
 // An Action is what a member may do in a channel. Actions are bits and can be combined.
-type Action uint8
+type Action uint16
 
 const (
 	// Join allows entering a channel and receiving its events.

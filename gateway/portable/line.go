@@ -2,8 +2,17 @@
 package portable
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"strings"
 	"time"
+)
+
+// MaxLines and MaxBytes limit an [Import].
+const (
+	MaxLines = 10_000
+	MaxBytes = 8 << 20
 )
 
 // A Kind says what a [Line] describes.
@@ -19,6 +28,16 @@ const (
 // OwnID begins an id that is one of our message IDs, as in an export. An import keeps the rest as
 // the message's ID, instead of deriving one.
 const OwnID = "mid:"
+
+// MID returns the message ID for an id of the source, or "" for "". It must never change, or a
+// repeated import would double its messages.
+func MID(channel, id string) string {
+	if mid, isOwn := strings.CutPrefix(id, OwnID); isOwn || id == "" {
+		return mid
+	}
+	sum := sha256.Sum256([]byte(channel + "\x00" + id))
+	return hex.EncodeToString(sum[:14])
+}
 
 // A Line is a room, a membership or a message. The ids of messages are those of their source, and
 // only need to be unique within their channel.
@@ -37,6 +56,12 @@ type Line struct {
 	Muted        bool      `json:"muted,omitempty"`
 	Hidden       bool      `json:"hidden,omitempty"`
 	MarkedUnread bool      `json:"markedUnread,omitempty"`
+	// UnreadAfter makes the messages after this time unread, unless Read is later. Without both, no
+	// imported message is unread.
+	UnreadAfter time.Time `json:"unreadAfter,omitzero"`
+	// UnreadMentions has the ids of the messages whose mention of the member is unread. If
+	// UnreadAfter is set, the member's other mentions are read.
+	UnreadMentions []string `json:"unreadMentions,omitempty"`
 
 	// The fields of a message. About, and "quote" in the payload, are ids of other messages. Type
 	// defaults to "message". A deleted message has no payload, and holds the place of its replies.
@@ -49,6 +74,8 @@ type Line struct {
 	About   string          `json:"about,omitempty"`
 	Edited  bool            `json:"edited,omitempty"`
 	Deleted bool            `json:"deleted,omitempty"`
+	// Opened marks a message that a backend has opened and ended, such as a turn of an AI chat.
+	Opened bool `json:"opened,omitempty"`
 }
 
 // An Import is the body of POST /v1/import.

@@ -64,7 +64,7 @@ const (
 type operation struct {
 	// id is the name in the OpenAPI document, metrics and logs.
 	id, method, path string
-	// needs is the action that the key must allow.
+	// needs has the actions of which the key must allow one.
 	needs auth.Action
 	serve func(*API, *call) (any, error)
 	// parameters are those that the query may have.
@@ -94,8 +94,8 @@ func operations() []operation {
 		{"deleteChannelMessages", remove, channel + "/messages", auth.Edit, (*API).eraseChannel, nil},
 		{"openMessage", post, channel + "/open", auth.Publish, (*API).open, nil},
 		{opAppend, post, message + "/append", auth.Publish, (*API).append, nil},
-		{"uploadFile", post, channel + "/files", auth.Publish, (*API).upload, nil},
-		{"getFile", get, channel + "/files/{file}", auth.History, (*API).getFile, []string{"mid"}},
+		{"uploadFile", post, channel + "/files", auth.Publish | auth.Import, (*API).upload, nil},
+		{"getFile", get, channel + "/files/{file}", auth.History | auth.Export, (*API).getFile, []string{"mid"}},
 		{"getMember", get, member, auth.Members, (*API).getMember, nil},
 		{"disconnectMember", post, member + "/disconnect", auth.Members, (*API).disconnect, nil},
 		{"countUnread", post, member + "/unread", auth.History, (*API).unread, nil},
@@ -113,6 +113,7 @@ func operations() []operation {
 		{"addMembership", put, membership, auth.Members, (*API).addMembership, nil},
 		{"updateMembership", http.MethodPatch, membership, auth.Members, (*API).updateMembership, nil},
 		{"removeMembership", remove, membership, auth.Members, (*API).removeMembership, nil},
+		{"importLines", post, "/v1/import", auth.Import, (*API).importLines, nil},
 	}
 }
 

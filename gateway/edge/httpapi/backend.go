@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -79,6 +80,8 @@ type Backend interface {
 	Erase(ctx context.Context, memberID string) (Erased, error)
 	// EraseChannel deletes all messages of a channel.
 	EraseChannel(ctx context.Context, channel string) (Erased, error)
+	// Import stores lines that have passed [portable.Line.Check]. It may keep and change them.
+	Import(ctx context.Context, lines *portable.Import) (portable.Result, error)
 	// Member returns a member's connections.
 	Member(ctx context.Context, memberID string) (Member, error)
 	// Unread counts what a member has not read of each channel.

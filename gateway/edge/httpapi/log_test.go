@@ -108,8 +108,9 @@ func TestAuditLog(t *testing.T) {
 func everyRequest() map[string]string {
 	const event = `{"type":"m","channel":"orders:1"}`
 	return map[string]string{
-		`POST /v1/channels/orders:1/publish {"type":"m"}`: "publish",
-		`POST /v1/publish {"messages":[` + event + `]}`:   "publish",
+		`POST /v1/channels/orders:1/publish {"type":"m"}`:                  "publish",
+		`POST /v1/publish {"messages":[` + event + `]}`:                    "publish",
+		`POST /v1/import {"lines":[{"kind":"room","channel":"orders:1"}]}`: "import",
 		`GET /v1/channels `:                                                "presence",
 		`GET /v1/channels/orders:1 `:                                       "presence",
 		`GET /v1/channels/orders:1/members `:                               "presence",
@@ -155,7 +156,7 @@ func TestFailedRequests(t *testing.T) {
 
 // Each request needs one action, and keys for some channels are only valid there.
 func TestLimitedKeys(t *testing.T) {
-	all := []string{"publish", "presence", "history", "edit", "members"}
+	all := []string{"publish", "presence", "history", "edit", "members", "import", "export"}
 	for request, needs := range everyRequest() {
 		words := strings.SplitN(request, " ", 3)
 		try := func(rights string) int {

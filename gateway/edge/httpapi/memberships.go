@@ -2,17 +2,12 @@ package httpapi
 
 import (
 	"encoding/json"
-	"regexp"
 
+	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 )
-
-// The SQL functions have the same limits for data and roles.
-const maxMemberData = 2048
-
-var validRole = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 
 func (a *API) listMemberships(c *call) (any, error) {
 	after, limit, err := c.page()
@@ -44,11 +39,13 @@ func (c *call) memberFields() (body postgres.MemberFields, _ error) {
 	if err := c.decodeOptional(&body); err != nil {
 		return body, err
 	}
-	if body.Role != nil && !validRole.MatchString(*body.Role) {
-		return body, badField("/role", "role is %.80q: must be 1 to 64 letters, digits, - or _", *body.Role)
+	if body.Role != nil {
+		if err := portable.CheckRole(*body.Role); err != nil {
+			return body, badField("/role", "%v", err)
+		}
 	}
-	if len(body.Data) > maxMemberData {
-		return body, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), maxMemberData)
+	if len(body.Data) > portable.MaxDataBytes {
+		return body, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), portable.MaxDataBytes)
 	}
 	return body, nil
 }
@@ -104,9 +101,9 @@ func (a *API) setRoom(c *call) (any, error) {
 	if err := c.decode(&body); err != nil {
 		return nil, err
 	}
-	if len(body.Data) == 0 || len(body.Data) > maxMemberData {
+	if len(body.Data) == 0 || len(body.Data) > portable.MaxDataBytes {
 		return nil, badField("/data", "data has %d bytes: must be JSON of up to %d, or null to remove it",
-			len(body.Data), maxMemberData)
+			len(body.Data), portable.MaxDataBytes)
 	}
 	changed, err := a.opts.Backend.SetRoom(c.Context(), c.channel, body.Data)
 	return map[string]bool{"changed": changed}, err
