@@ -1,5 +1,6 @@
 // Package source has what the readers of an import share: the records that they return, and the
-// mapping from a vendor's ids to those of the app.
+// mapping from a vendor's ids to those of the app. The converters for vendors describe what they
+// find to a [Chat], which makes the lines.
 package source
 
 import "github.com/starling-realtime/starling/gateway/portable"

@@ -1,0 +1,257 @@
+package source
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/portable"
+)
+
+// The roles of imported members. The rules of "starling init" only let the first two write.
+const (
+	RoleMember    = "member"
+	RoleModerator = "moderator"
+	RoleReader    = "reader"
+)
+
+// A Room is what a file says about a room. Several files can describe the same one.
+type Room struct {
+	ID, Title, Avatar string
+	Created           time.Time
+	// Direct is for a room that stands for its members: they can't have a second one.
+	Direct bool
+	// ReadOnly rooms only let moderators write.
+	ReadOnly bool
+	// Cleared is the time through which all messages were deleted.
+	Cleared time.Time
+	// LeftOut is the kind under which the room is counted, instead of being imported.
+	LeftOut string
+
+	// AsOf orders the descriptions of a room. It is usually the time of the last message.
+	AsOf    time.Time
+	Members []Member
+	// Complete says that nobody else is a member.
+	Complete bool
+}
+
+// A Member is a person in a room. Empty fields are unknown.
+type Member struct {
+	Person
+	Role                       string
+	Since, ReadAt, HiddenUntil time.Time
+	Muted, Hidden              bool
+	// LeftOut is the kind under which the member is counted, instead of being imported.
+	LeftOut string
+}
+
+type room struct {
+	Room
+	where   string
+	members map[string]*member
+	// listed has the ids that are in all of the newest complete lists, which are from listedAt.
+	listed   map[string]bool
+	listedAt time.Time
+
+	// These are set at the first use. readers is sorted by ReadAt.
+	channel string
+	err     error
+	readers []*member
+
+	periods []period
+	chosen  map[string]version
+}
+
+type member struct {
+	Member
+	asOf time.Time
+	// read is the last message through ReadAt that the previous reader has not read.
+	read position
+}
+
+type position struct {
+	id string
+	at time.Time
+}
+
+// Room adds a description of a room. Somebody whom a newer one doesn't list is no member.
+func (c *Chat) Room(where string, described Room) {
+	r := c.rooms[described.ID]
+	if r == nil {
+		r = &room{members: map[string]*member{}, chosen: map[string]version{}}
+		c.rooms[described.ID] = r
+	} else {
+		c.mayOverlap = true
+	}
+	listed := map[string]bool{}
+	for _, m := range described.Members {
+		r.add(m, described.AsOf)
+		if r.listed == nil || r.listed[m.ID] || described.AsOf.After(r.listedAt) {
+			listed[m.ID] = true
+		}
+	}
+	if described.Complete && !described.AsOf.Before(r.listedAt) {
+		r.listed, r.listedAt = listed, described.AsOf
+	}
+	if !described.AsOf.Before(r.AsOf) {
+		described.Members = nil
+		r.Room, r.where = described, where
+	}
+}
+
+// Member adds a member to a room that has been described.
+func (c *Chat) Member(roomID string, m Member) error {
+	r := c.rooms[roomID]
+	if r == nil {
+		return errNoRoom(roomID)
+	}
+	r.add(m, r.AsOf)
+	return nil
+}
+
+func errNoRoom(id string) error {
+	return fmt.Errorf("not found: the room %.200q; add the export that describes it", id)
+}
+
+func (r *room) add(m Member, asOf time.Time) {
+	known := r.members[m.ID]
+	if known == nil {
+		r.members[m.ID] = &member{Member: m, asOf: asOf}
+		return
+	}
+	older, newer := known.Member, m
+	if asOf.Before(known.asOf) {
+		older, newer, asOf = newer, older, known.asOf
+	} else if asOf.Equal(known.asOf) {
+		newer.LeftOut = cmp.Or(newer.LeftOut, older.LeftOut)
+	}
+	newer.Role, newer.Since = cmp.Or(newer.Role, older.Role), cmp.Or(newer.Since, older.Since)
+	newer.ReadAt, newer.HiddenUntil = later(newer.ReadAt, older.ReadAt), later(newer.HiddenUntil, older.HiddenUntil)
+	known.Member, known.asOf = newer, asOf
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// current returns the members in the order of their ids.
+func (r *room) current() []*member {
+	var list []*member
+	for _, id := range slices.Sorted(maps.Keys(r.members)) {
+		if m := r.members[id]; r.listed == nil || r.listed[id] || m.asOf.After(r.listedAt) {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+// open returns a room with its channel.
+func (c *Chat) open(id string) (*room, error) {
+	r := c.rooms[id]
+	if r == nil {
+		return nil, errNoRoom(id)
+	}
+	if r.channel != "" || r.err != nil {
+		return r, r.err
+	}
+	var pair []string
+	members := r.current()
+	if r.Direct && len(members) == 2 {
+		pair = []string{members[0].ID, members[1].ID}
+	}
+	r.channel, r.err = c.ids.Room(strings.ToLower(c.vendor), id, pair...)
+	r.readers = slices.DeleteFunc(members, func(m *member) bool { return m.ReadAt.IsZero() })
+	slices.SortStableFunc(r.readers, func(a, b *member) int { return a.ReadAt.Compare(b.ReadAt) })
+	return r, r.err
+}
+
+// pass turns the times through which members have read into messages, which come in any order.
+func (r *room) pass(message position) {
+	i, _ := slices.BinarySearchFunc(r.readers, message.at, func(m *member, at time.Time) int {
+		return m.ReadAt.Compare(at)
+	})
+	if i < len(r.readers) && !message.at.Before(r.readers[i].read.at) {
+		r.readers[i].read = message
+	}
+}
+
+func (c *Chat) finish() {
+	for _, id := range slices.Sorted(maps.Keys(c.rooms)) {
+		switch r, err := c.open(id); {
+		case r.LeftOut != "":
+			c.LeaveOut(r.where, r.LeftOut)
+		case err != nil:
+			c.Refuse(r.where, err)
+		default:
+			c.finishRoom(r)
+		}
+	}
+}
+
+func (c *Chat) finishRoom(r *room) {
+	if data := profile("title", r.Title, r.Avatar); data != nil {
+		c.line(r.where, portable.Line{Kind: portable.Room, Channel: r.channel, Data: data})
+	}
+	for i := 1; i < len(r.readers); i++ {
+		r.readers[i].read = cmp.Or(r.readers[i].read, r.readers[i-1].read)
+	}
+	members := r.current()
+	for _, m := range members {
+		if m.LeftOut != "" {
+			c.LeaveOut(r.where, m.LeftOut)
+			continue
+		}
+		id, err := c.ids.User(m.ID)
+		if err != nil {
+			c.Refuse(r.where, err)
+			continue
+		}
+		line := portable.Line{
+			Kind: portable.Membership, Channel: r.channel, Member: id, Role: cmp.Or(m.Role, RoleMember),
+			Since: cmp.Or(m.Since, r.Created), Read: m.read.id,
+			HiddenUntil: m.HiddenUntil, Muted: m.Muted, Hidden: m.Hidden,
+		}
+		if r.ReadOnly && line.Role == RoleMember {
+			line.Role = RoleReader
+		}
+		if r.Title == "" {
+			line.Data = othersOf(m, members)
+		}
+		c.line(r.where, line)
+	}
+}
+
+// othersOf returns the data that names a room without a title after its other members.
+func othersOf(me *member, members []*member) []byte {
+	const most = 5
+	var names []string
+	var avatar string
+	for _, m := range members {
+		if m == me && len(members) > 1 {
+			continue
+		}
+		if len(names) == most {
+			names = append(names, "…")
+			break
+		}
+		names, avatar = append(names, cmp.Or(m.Name, m.ID)), m.Avatar
+	}
+	if len(names) > 1 {
+		avatar = ""
+	}
+	return profile("title", strings.Join(names, ", "), avatar)
+}
+
+// Person returns what a room knows about a user.
+func (c *Chat) Person(roomID, id string) Person {
+	if r := c.rooms[roomID]; r != nil && r.members[id] != nil {
+		return r.members[id].Person
+	}
+	return Person{ID: id}
+}
