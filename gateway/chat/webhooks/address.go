@@ -1,6 +1,7 @@
 package webhooks
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -11,6 +12,9 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/trust"
 )
+
+// ErrNotPublic says that a client of [NewClient] has refused to connect.
+var ErrNotPublic = errors.New("not a public address")
 
 // NewClient returns a client that follows no redirects and uses no proxy. Unless private is set, it
 // only connects to public addresses. It checks addresses after name resolution, so a public name
@@ -37,7 +41,7 @@ func checkPublic(address string) error {
 		return fmt.Errorf("parse address %q: %w", address, err)
 	}
 	if ip := to.Addr().Unmap(); !isPublic(ip) {
-		return fmt.Errorf("%s is not a public address: allow it with allowPrivateNetworks", ip)
+		return fmt.Errorf("%s is %w: allow it with allowPrivateNetworks", ip, ErrNotPublic)
 	}
 	return nil
 }

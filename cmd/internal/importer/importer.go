@@ -1,0 +1,212 @@
+// Package importer is `starling import`. It reads its input once, into a temporary file, checks all
+// of it, and only then sends it to a gateway.
+//
+// Files: input.go and text.go read the input, spool.go holds it, ledger.go and references.go compare
+// its ids, check.go asks the gateway what it would refuse, batches.go makes the requests, files.go
+// and transfer.go bring files along, and report.go and progress.go print.
+package importer
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/starling-realtime/starling/cmd/internal/apiclient"
+	"github.com/starling-realtime/starling/gateway/portable"
+)
+
+// maxLineBytes leaves room for the rest of a request.
+const maxLineBytes = portable.MaxBytes - 1<<10
+
+// Options configure [Run].
+type Options struct {
+	Gateway           *apiclient.Client
+	DryRun, SkipWrong bool
+	// DetachReplies imports a reply to a message that does not exist as an ordinary message.
+	DetachReplies bool
+	// Downloads fetches the files that have an address. If it is nil, they are left out.
+	Downloads http.RoundTripper
+	// Out gets the result. Progress gets one line that changes if IsTerminal is set, and otherwise
+	// a new one now and then.
+	Out, Progress io.Writer
+	IsTerminal    bool
+	Now           func() time.Time
+}
+
+// A job is one run of the command.
+type job struct {
+	Options
+	files    files
+	spool    *spool
+	report   report
+	progress progress
+	// settled are the entries that need not be written, and detached those that lose their about.
+	settled, detached positions
+}
+
+// Run imports the input, and prints the result. It returns an error if the import is incomplete,
+// unless SkipWrong allows that.
+func Run(ctx context.Context, input *Input, opts Options) error {
+	j := &job{
+		Options:  opts,
+		files:    files{folder: input.folder, gateway: opts.Gateway, downloads: opts.Downloads, mayOmit: opts.SkipWrong},
+		progress: progress{out: opts.Progress, isTerminal: opts.IsTerminal, now: opts.Now},
+	}
+	opts.Gateway.OnRetry = j.progress.retrying
+	var err error
+	if j.spool, err = newSpool(); err != nil {
+		return err
+	}
+	defer j.spool.close()
+
+	err = j.check(ctx, input)
+	j.progress.clear()
+	switch {
+	case err != nil:
+		j.report.printWrong(j.Out)
+		return fmt.Errorf("nothing was imported: %w", cause(ctx, err))
+	case j.report.wrong.total > 0 && !j.SkipWrong:
+		j.report.printWrong(j.Out)
+		return fmt.Errorf("nothing was imported, because of %s: correct the causes, or add --skip-wrong",
+			count(j.report.wrong.total, "wrong lines"))
+	case j.DryRun:
+		j.report.print(j.Out, "Would import", "Would leave out")
+		return nil
+	}
+
+	err = j.write(ctx)
+	j.progress.clear()
+	j.report.print(j.Out, "Imported", "Left out")
+	switch {
+	case err != nil:
+		return fmt.Errorf("the import is incomplete, repeat the command to continue: %w", cause(ctx, err))
+	case j.report.wrong.total > 0 && !j.SkipWrong:
+		return fmt.Errorf("the import is incomplete, because %s failed after the check: "+
+			"repeat the command, or add --skip-wrong", count(j.report.wrong.total, "lines"))
+	}
+	return nil
+}
+
+func cause(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return errors.New("interrupted")
+	}
+	return err
+}
+
+// check reads the input, and finds the lines that are wrong or change nothing.
+func (j *job) check(ctx context.Context, input *Input) error {
+	// A wrong address or key should not wait for the end of a long file.
+	if err := j.send(ctx, batch{}, true); err != nil {
+		return err
+	}
+	ids, err := newLedger(runLength)
+	if err != nil {
+		return err
+	}
+	defer ids.close()
+	var rooms extremes
+	err = j.read(ctx, input, func(e *entry, line *portable.Line) error {
+		rooms.add(e, line)
+		return ids.add(e, line)
+	})
+	if err != nil {
+		return err
+	}
+	if err := j.checkReferences(ctx, ids); err != nil {
+		return err
+	}
+	return j.checkAtGateway(ctx, &rooms)
+}
+
+// read copies the valid lines to the spool, and shows each to note.
+func (j *job) read(ctx context.Context, input *Input, note func(*entry, *portable.Line) error) error {
+	j.progress.begin("Reading", 0)
+	var e entry
+	var lines lineEncoder
+	for r, err := range input.records {
+		if err != nil || ctx.Err() != nil {
+			return errors.Join(err, ctx.Err())
+		}
+		if r.LeftOut != "" {
+			j.report.leaveOut(r.LeftOut, 1)
+			continue
+		}
+		j.progress.advance(1)
+		if r.Err == nil && r.text == nil {
+			r.text, r.Err = lines.encodeValid(&r.Line)
+		}
+		e.kind, e.where, e.line = r.Line.Kind, r.Where, r.text
+		if r.Err != nil {
+			j.report.refuse(&e, r.Err.Error())
+		} else {
+			e.channel, e.hasFiles = r.Line.Channel, hasAttachments(&r.Line)
+			if err := errors.Join(note(&e, &r.Line), j.spool.add(&e)); err != nil {
+				return err
+			}
+		}
+		e.position++
+		if e.kind != portable.Membership {
+			e.number++
+		}
+	}
+	if e.position == 0 {
+		return errors.New("the input has no rooms, memberships or messages")
+	}
+	return j.spool.finish()
+}
+
+// A lineEncoder turns lines into JSON, which is valid until its next use.
+type lineEncoder struct{ buffer bytes.Buffer }
+
+func (l *lineEncoder) encodeValid(line *portable.Line) ([]byte, error) {
+	if err := line.Check(); err != nil {
+		return nil, err
+	}
+	return l.encode(line)
+}
+
+func (l *lineEncoder) encode(value any) ([]byte, error) {
+	l.buffer.Reset()
+	encoder := json.NewEncoder(&l.buffer)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(value); err != nil {
+		return nil, err
+	}
+	if l.buffer.Len() > maxLineBytes {
+		return nil, errLongLine
+	}
+	return bytes.TrimSpace(l.buffer.Bytes()), nil
+}
+
+// write sends the memberships last, because their read positions need the messages.
+func (j *job) write(ctx context.Context) error {
+	j.progress.begin("Importing", j.spool.entries-j.settled.len())
+	for _, memberships := range []bool{false, true} {
+		isDue := func(e *entry) bool {
+			return (e.kind == portable.Membership) == memberships && !j.settled.has(e.position)
+		}
+		if err := j.inBatches(ctx, isDue, j.writeBatch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (j *job) writeBatch(ctx context.Context, b batch) error {
+	j.detach(b)
+	if err := j.files.rewriteAll(ctx, b, j.files.upload); err != nil {
+		return err
+	}
+	if err := j.send(ctx, b, false); err != nil {
+		return err
+	}
+	j.report.add(b, true)
+	j.progress.advance(len(b))
+	return nil
+}
