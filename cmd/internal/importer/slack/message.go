@@ -129,6 +129,9 @@ func (w *workspace) add(where, roomID string, m message) error {
 		Room: roomID, ID: m.TS, At: at, Author: w.author(m),
 		EditedAt: timeOf(m.Edited.TS), Deleted: m.Subtype == "tombstone", HasReplies: m.ReplyCount > 0,
 	}
+	if converted.Deleted {
+		converted.Author = source.Person{} // Slackbot stands in for the author.
+	}
 	if m.ThreadTS != m.TS {
 		converted.Thread = m.ThreadTS
 	}

@@ -217,6 +217,9 @@ func (c *Chat) finishRoom(r *room) {
 			Since: cmp.Or(m.Since, r.Created), Read: m.read.id,
 			HiddenUntil: m.HiddenUntil, Muted: m.Muted, Hidden: m.Hidden,
 		}
+		if line.Read == "" && m.ReadAt.Unix() > 0 {
+			line.UnreadAfter = m.ReadAt // All messages of this export are later.
+		}
 		if r.ReadOnly && line.Role == RoleMember {
 			line.Role = RoleReader
 		}

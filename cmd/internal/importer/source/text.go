@@ -14,7 +14,7 @@ const Joiner = "\u2060"
 //nolint:gochecknoglobals // compiled patterns never change
 var (
 	// verbatim matches code and addresses, in which nothing is a mark.
-	verbatim = regexp.MustCompile("(?s:```.*?```)|\\B`[^`\n]+`|\\bhttps?://[^\\s<>*~\\]]+")
+	verbatim = regexp.MustCompile("(?s:```.*?```)|\\B`[^`\n]+`|\\bhttps?://[^\\s<>*~\\])]+")
 	// blockSign matches a line through the sign of a heading, a quote, a rule, a fence or a table.
 	blockSign = regexp.MustCompile(`(?m)^(?:[ \t]*(?:>|[-*][ \t]|\d+[.)][ \t]|\[[ xX]\] ))*?[ \t]*` +
 		`(#{1,6}[ \t]|> |~~~|(?:-{3,}|[-*_] ?[-*_] ?[-*_])[ \t\r]*$|[|: \t-]*(?:-[: \t]*\||\|[: \t]*-)[|: \t\r-]*$)`)
@@ -95,7 +95,8 @@ func disarm(text string, start, end int) (from, to int) {
 	case ']':
 		return start + 1, start + 2
 	case ':':
-		if _, ok := Emoji(strings.Trim(sign, ":")); ok {
+		next, _ := utf8.DecodeRuneInString(rest)
+		if _, ok := Emoji(strings.Trim(sign, ":")); ok && (next >= utf8.RuneSelf || !IsInWord(next)) {
 			return start + 1, start + 2
 		}
 		return 0, 0
