@@ -2,8 +2,10 @@
 // Crypto. Never import it in a page: it holds your secrets.
 
 import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend/http.js";
+import { importLines } from "./backend/importing.js";
+import type { ExportPage, ExportQuery, Imported, ImportOptions, Line } from "./backend/lines.js";
 import type {
-  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, FileAddress, FileInfo, Gathered, HistoryPage,
+  Added, Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, FileAddress, FileInfo, Gathered, HistoryPage,
   HistoryQuery, InboxPage, MemberInfo, MemberPage, MemberRooms, MembershipPage, MembershipSettings, MentionPage,
   Message, Opening, PageQuery, Piece, Published, SearchPage, SearchQuery, Unread,
 } from "./backend/types.js";
@@ -11,6 +13,7 @@ import { INTERVAL_MS, Writer } from "./backend/writer.js";
 import { randomId } from "./base/platform.js";
 
 export { BackendError, type BackendOptions } from "./backend/http.js";
+export type * from "./backend/lines.js";
 export * from "./backend/receive.js";
 export { type Claims, type RequestHeaders, signToken, type TokenOptions, verify } from "./backend/signing.js";
 export type * from "./backend/types.js";
@@ -32,6 +35,12 @@ export interface WriterOptions {
 const DEFAULT_LEASE_SECONDS = 15;
 /** Five such pauses outlast the 10 s after which a gateway that has failed no longer counts. */
 const CONFIRM_PAUSE_MS = 2_000;
+
+const unconfirmed = () => new BackendError(503, {
+  code: "unavailable",
+  detail: "the change is stored, but not all gateways have confirmed it",
+  retryAfterMs: CONFIRM_PAUSE_MS,
+});
 
 /**
  * The HTTP API. Requests that may succeed later are repeated, without publishing twice. All methods
@@ -168,9 +177,32 @@ export class Backend {
     return this.#deleteAll(path`members/${member}/messages`);
   }
 
+  /** Erases a member: their messages, files, memberships and read positions. `deleted` counts the messages. */
+  async deleteMember(member: string): Promise<{ deleted: number }> {
+    return this.#deleteAll(path`members/${member}`);
+  }
+
   /** Deletes all stored messages of a channel, with as many requests as that takes. */
   async deleteChannelMessages(channel: string): Promise<{ deleted: number }> {
     return this.#deleteAll(path`channels/${channel}/messages`);
+  }
+
+  /**
+   * Imports any number of rooms, memberships and messages with their dates, in any order. Wrong lines are listed in
+   * `refused`, and the others are imported. If it rejects, call it again with the same lines: nothing is doubled.
+   */
+  async import(lines: Iterable<Line> | AsyncIterable<Line>, options: ImportOptions = {}): Promise<Imported> {
+    return importLines(this.#http, lines, options);
+  }
+
+  /** Returns the lines of all rooms, of one channel, or of one member. It has no bytes of files. */
+  async *export(query?: ExportQuery): AsyncGenerator<Line<string>, void, undefined> {
+    let cursor: string | undefined = "";
+    do {
+      const page: ExportPage = await this.#get("export", { ...query, cursor });
+      yield* page.lines;
+      cursor = page.next;
+    } while (cursor);
   }
 
   /** Lists the channels in which somebody is present. */
@@ -204,15 +236,27 @@ export class Backend {
   }
 
   /** Stores that a member belongs to a channel. An existing membership stays as it is. */
-  async addMembership(channel: string, member: string): Promise<{ added: boolean; partial?: boolean }> {
+  async addMembership(channel: string, member: string): Promise<Added> {
     return this.#change("PUT", path`channels/${channel}/memberships/${member}`);
   }
 
   /** Changes a membership, and adds it if necessary. A new role applies on all gateways, or it rejects. */
-  async setMembership(
-    channel: string, member: string, settings: MembershipSettings,
-  ): Promise<{ added: boolean; partial?: boolean }> {
+  async setMembership(channel: string, member: string, settings: MembershipSettings): Promise<Added> {
     return this.#changeAccess("PUT", path`channels/${channel}/memberships/${member}`, settings);
+  }
+
+  /** Like `setMembership` for up to 1,000 memberships. If one is invalid, none is set. */
+  async addMemberships(
+    memberships: readonly (MembershipSettings & { channel: string; member: string })[],
+  ): Promise<{ results: Added[] }> {
+    const call = { method: "POST", path: "memberships", body: JSON.stringify({ memberships }) } as const;
+    let first: Added[] | undefined;
+    const last = await this.#http.send<{ results: Added[] }>(call, ({ results }) => {
+      first ??= results;
+      const mayLose = (i: number) => memberships[i]?.role !== undefined && !first?.[i]?.added;
+      if (results.some(({ partial }, i) => partial && mayLose(i))) throw unconfirmed();
+    });
+    return { results: last.results.map((result, i) => ({ ...result, added: first?.[i]?.added ?? result.added })) };
   }
 
   /** Changes a membership, but never adds it, so it can't undo a ban. `updated` is false if there is none. */
@@ -291,9 +335,7 @@ export class Backend {
     let first: T | undefined;
     const last = await this.#http.send<T>({ method, path: to, body: JSON.stringify(settings) }, (response) => {
       first ??= response;
-      if (!response.partial || first.added) return; // a new member has nothing to lose
-      const detail = "the change is stored, but not all gateways have confirmed it";
-      throw new BackendError(503, { code: "unavailable", detail, retryAfterMs: CONFIRM_PAUSE_MS });
+      if (response.partial && !first.added) throw unconfirmed(); // a new member has nothing to lose
     });
     const result = first ?? last;
     if (!last.partial) delete result.partial;

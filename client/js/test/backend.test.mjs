@@ -115,9 +115,12 @@ test("it makes every request of the OpenAPI document, with every field", async (
     () => api.inbox(ann, page), () => api.setRoom(channel, null),
     () => api.updateMembership(channel, ann, { role: "guest", data: null, muted: true, hidePast: false }),
     () => api.mentions(ann, page), () => api.membershipsOf(ann),
+    () => api.addMemberships([{ channel, member: ann }]), () => api.import([{ kind: "room", channel, data: 1 }]),
+    () => api.export({ channel, member: ann }).next(),
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /postgres/ });
   }
+  assert.deepEqual(await api.deleteMember("cy"), { deleted: 0 });
   for (const call of [() => api.markRead(ann, channel, "m-2", { about: "m-1" }), () => api.clearMentions(ann, channel)]) {
     await assert.rejects(call, { code: "bad_request", message: /notify/ });
   }

@@ -185,6 +185,12 @@ export interface MembershipSettings {
   hidePast?: boolean;
 }
 
+export interface Added {
+  /** Whether the member is new. */
+  added: boolean;
+  partial?: boolean;
+}
+
 /** A channel to which a member belongs. */
 export interface InboxEntry extends Omit<MemberState, "hidden"> {
   channel: string;

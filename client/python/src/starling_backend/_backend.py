@@ -3,13 +3,14 @@
 import functools
 import ssl
 import uuid
-from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
+from collections.abc import AsyncIterable, Callable, Coroutine, Generator, Iterable, Mapping, Sequence
 from dataclasses import replace
 from types import MethodType
 from typing import Concatenate, Generic, Literal, ParamSpec, Self, TypeVar, cast, overload
 
 from . import types as t
 from ._http import BackendError, Call, Http, Reply, Steps, path
+from ._importing import Importer
 from ._json import encode, id_of, text_of
 from ._writer import AsyncWriter, Sender, Writer
 
@@ -17,7 +18,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 _DEFAULT_LEASE = 15
-_IDS = ("channel", "from", "exceptMember", "latest")
+_IDS = ("channel", "from", "member", "exceptMember", "latest")
 
 
 class _Request(Generic[P, R]):
@@ -305,9 +306,23 @@ class _Api:
         return _delete_all(path("members/{}/messages", member))
 
     @_Request
+    def delete_member(self, member: t.Id) -> Steps[t.Erased]:
+        """Erases a member: their messages, files, memberships and read positions. deleted counts the messages."""
+        return _delete_all(path("members/{}", member))
+
+    @_Request
     def delete_channel_messages(self, channel: t.Id) -> Steps[t.Erased]:
         """Deletes all stored messages of a channel, with as many requests as that takes."""
         return _delete_all(path("channels/{}/messages", channel))
+
+    @_Request
+    def export(
+        self, *, channel: t.Id | None = None, member: t.Id | None = None, cursor: str | None = None
+    ) -> Steps[t.ExportPage]:
+        """Returns a page of the lines of all rooms, of one channel, or of one member. It has no bytes of files."""
+        fields = {"channel": channel, "member": member, "cursor": cursor}
+        query = {name: id_of(value) for name, value in fields.items() if value is not None}
+        return _send(t.ExportPage, Call("GET", "export", query=query))
 
     @_Request
     def channels(
@@ -372,6 +387,13 @@ class _Api:
         body = _membership(data, role=role, muted=muted, caughtUp=caught_up, hidePast=hide_past)
         to = path("channels/{}/memberships/{}", channel, member)
         return _send(t.MembershipAdded, Call("PUT", to, body, confirmed=role is not None))
+
+    @_Request
+    def add_memberships(self, memberships: Sequence[t.BatchMembership]) -> Steps[t.MembershipsAdded]:
+        """Like set_membership for up to 1,000 memberships. If one is invalid, none is set."""
+        body = encode({"memberships": list(map(_with_ids, memberships))})
+        has_role = ["role" in each for each in memberships]
+        return _send(t.MembershipsAdded, Call("POST", "memberships", body, confirmed_results=has_role))
 
     @_Request
     def update_membership(
@@ -456,6 +478,20 @@ class Backend(_Api):
         fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
         return Writer(self._http.run(self._open(channel, fields, lease_seconds, idempotency_key)))
 
+    def import_lines(self, lines: Iterable[t.Line], *, dry_run: bool = False) -> t.Imported:
+        """Imports any number of rooms, memberships and messages with their dates, in any order.
+
+        Wrong lines are listed in refused, and the others are imported. If it fails, call it again with the same
+        lines: nothing is doubled.
+        """
+        importer = Importer(dry_run)
+        for line in lines:
+            for request in importer.add(line):
+                self._http.run(request)
+        for request in importer.finish():
+            self._http.run(request)
+        return importer.total
+
     def close(self) -> None:
         """Closes the connections. End all writers first."""
         self._http.connections.close()
@@ -502,6 +538,25 @@ class AsyncBackend(_Api):
         """Opens a message that grows, such as an AI answer. Use the result with async with, or await it."""
         fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
         return _Opening(self._http.run_async(self._open(channel, fields, lease_seconds, idempotency_key)))
+
+    async def import_lines(
+        self, lines: Iterable[t.Line] | AsyncIterable[t.Line], *, dry_run: bool = False
+    ) -> t.Imported:
+        """Like Backend.import_lines. It also takes an async iterable."""
+        importer = Importer(dry_run)
+
+        async def run(requests: Iterable[Steps[None]]) -> None:
+            for request in requests:
+                await self._http.run_async(request)
+
+        if isinstance(lines, AsyncIterable):
+            async for line in lines:
+                await run(importer.add(line))
+        else:
+            for line in lines:
+                await run(importer.add(line))
+        await run(importer.finish())
+        return importer.total
 
     async def aclose(self) -> None:
         """Closes the connections. End all writers first."""

@@ -69,6 +69,8 @@ class Call:
     """Whether to repeat the request until no gateway is missing."""
     confirmed: bool = False
     """Whether to repeat the request while the response is partial. The result is that of the first response."""
+    confirmed_results: Sequence[bool] = ()
+    """The same for each of the results of a batch."""
     replies: list["Reply"] = field(default_factory=list)
     writer: str | None = None
     """Tells the retries of an opening from other calls with the same key."""
@@ -212,7 +214,13 @@ class Http:
             body = None
         if response.is_success and isinstance(body, dict):
             if call.confirmed:
-                return _confirmed(call, body)
+                call.replies.append(body)
+                return _confirmed(call.replies[0], body)
+            if any(call.confirmed_results):
+                call.replies.append(body)
+                firsts = cast("list[Reply]", call.replies[0]["results"])
+                rows = zip(call.confirmed_results, firsts, body["results"], strict=True)
+                return {"results": [_confirmed(first, last) if needed else first for needed, first, last in rows]}
             if not (call.everywhere and body.get("missing")):
                 return body
             names = ", ".join(f"{each['gateway']} ({each['reason']})" for each in body["missing"])
@@ -232,14 +240,13 @@ class Http:
         return error
 
 
-def _confirmed(call: Call, reply: Reply) -> Reply:
-    call.replies.append(reply)
-    if call.replies[0].get("added"):  # a new member has nothing to lose
-        return reply
+def _confirmed(first: Reply, reply: Reply) -> Reply:
+    if first.get("added"):  # a new member has nothing to lose
+        return first
     if reply.get("partial"):
         detail = "the change is stored, but not all gateways have confirmed it"
         raise BackendError(503, {"code": "unavailable", "detail": detail, "retryAfterMs": _CONFIRM_PAUSE_MS})
-    return {name: value for name, value in call.replies[0].items() if name != "partial"}
+    return {name: value for name, value in first.items() if name != "partial"}
 
 
 def backoff(first: float, failures: int, most: float) -> float:

@@ -1,6 +1,7 @@
 """Responses, webhooks and checks. They are dictionaries with the field names of the HTTP API."""
 
 from collections.abc import Collection
+from datetime import datetime
 from typing import Literal, NotRequired, TypeAlias, TypedDict
 from uuid import UUID
 
@@ -269,6 +270,20 @@ class MembershipAdded(TypedDict):
     partial: NotRequired[bool]
 
 
+class BatchMembership(TypedDict):
+    channel: Id
+    member: Id
+    role: NotRequired[str]
+    data: NotRequired[object]
+    muted: NotRequired[bool]
+    caughtUp: NotRequired[bool]
+    hidePast: NotRequired[bool]
+
+
+class MembershipsAdded(TypedDict):
+    results: list[MembershipAdded]
+
+
 class MembershipUpdated(TypedDict):
     updated: bool
     partial: NotRequired[bool]
@@ -281,6 +296,75 @@ class MembershipRemoved(TypedDict):
 
 class RoomChanged(TypedDict):
     changed: bool
+
+
+Time: TypeAlias = str | datetime
+"""It must have a zone, as in "2024-03-04T09:30:00Z". An export has strings."""
+
+
+class RoomLine(TypedDict):
+    kind: Literal["room"]
+    channel: Id
+    data: NotRequired[object]
+
+
+class MembershipLine(TypedDict):
+    kind: Literal["membership"]
+    channel: Id
+    member: Id
+    role: NotRequired[str]
+    data: NotRequired[object]
+    since: NotRequired[Time]
+    read: NotRequired[Id]
+    """The id of the last message that the member has read. Without it, imported messages are not unread."""
+    unreadAfter: NotRequired[Time]
+    unreadMentions: NotRequired[list[str]]
+    hiddenUntil: NotRequired[Time]
+    muted: NotRequired[bool]
+    hidden: NotRequired[bool]
+    markedUnread: NotRequired[bool]
+
+
+class MessageLine(_FromId):
+    kind: Literal["message"]
+    channel: Id
+    id: Id
+    """Its id at the source, which must be unique within the channel. about and a payload's quote are such ids."""
+    at: Time
+    info: NotRequired[object]
+    type: NotRequired[str]
+    payload: NotRequired[object]
+    about: NotRequired[Id]
+    edited: NotRequired[bool]
+    deleted: NotRequired[bool]
+    opened: NotRequired[bool]
+
+
+Line: TypeAlias = RoomLine | MembershipLine | MessageLine
+
+
+class ImportCounts(TypedDict):
+    rooms: int
+    memberships: int
+    messages: int
+
+
+class Refusal(TypedDict):
+    index: int
+    """Counts your lines from 0."""
+    detail: str
+
+
+class Imported(TypedDict):
+    imported: ImportCounts
+    existing: int
+    """How many lines changed nothing, because they were imported before, or were changed or removed here."""
+    refused: list[Refusal]
+
+
+class ExportPage(TypedDict):
+    lines: list[Line]
+    next: NotRequired[str]
 
 
 class Reached(TypedDict):

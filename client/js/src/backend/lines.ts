@@ -1,0 +1,70 @@
+// The lines in which a chat is imported and exported. docs/import.md describes their fields.
+
+/** `data` is what `setRoom` stores. */
+export interface RoomLine {
+  kind: "room";
+  channel: string;
+  data?: unknown;
+}
+
+/** `Time` is a string with a zone, such as "2024-03-04T09:30:00Z". An import also takes a `Date`. */
+export interface MembershipLine<Time = string | Date> {
+  kind: "membership";
+  channel: string;
+  member: string;
+  role?: string;
+  data?: unknown;
+  since?: Time;
+  /** The `id` of the last message that the member has read. Without it, imported messages are not unread. */
+  read?: string;
+  unreadAfter?: Time;
+  unreadMentions?: string[];
+  hiddenUntil?: Time;
+  muted?: boolean;
+  hidden?: boolean;
+  markedUnread?: boolean;
+}
+
+export interface MessageLine<Time = string | Date> {
+  kind: "message";
+  channel: string;
+  /** Its id at the source, which must be unique within the channel. `about` and a payload's `quote` are such ids. */
+  id: string;
+  at: Time;
+  from?: string;
+  info?: object;
+  /** Default: "message". */
+  type?: string;
+  payload?: unknown;
+  about?: string;
+  edited?: boolean;
+  /** A deleted message has no payload, and holds the place of its replies. */
+  deleted?: boolean;
+  opened?: boolean;
+}
+
+export type Line<Time = string | Date> = RoomLine | MembershipLine<Time> | MessageLine<Time>;
+
+export interface ImportOptions {
+  /** Only reports what would happen. */
+  dryRun?: boolean;
+}
+
+/** Each line is in one of these fields. */
+export interface Imported {
+  imported: { rooms: number; memberships: number; messages: number };
+  /** How many lines changed nothing, because they were imported before, or were changed or removed here. */
+  existing: number;
+  /** `index` counts your lines from 0. */
+  refused: { index: number; detail: string }[];
+}
+
+export interface ExportQuery {
+  channel?: string;
+  member?: string;
+}
+
+export interface ExportPage {
+  lines: Line<string>[];
+  next?: string;
+}
