@@ -373,7 +373,7 @@ func (b *builder) newBackend() *backend.Backend {
 	return backend.New(backend.Options{
 		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
 		Cluster: b.cluster, Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
-		Rules: b.access.rules,
+		Rules: b.access.rules, Imports: b.newImports(),
 		Files: b.files, Search: b.search, NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/chat/imports"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/session"
@@ -66,6 +67,18 @@ func (b *builder) newSearch() *search.Search {
 	return search.New(search.Options{
 		DB: b.db, History: b.history, ReplyBytes: *b.cfg.Capacity.SendQueueBytes / 2, Now: time.Now,
 		Logger: b.clientLog, Registerer: b.registry,
+	})
+}
+
+// newImports returns nil if there is no database.
+func (b *builder) newImports() *imports.Imports {
+	if b.db == nil {
+		return nil
+	}
+	return imports.New(imports.Options{
+		DB: b.db, History: b.history, Rooms: b.rooms, Cluster: b.cluster, Answers: b.answers,
+		PayloadBytes: *b.cfg.Capacity.MessageBytes, FileBytes: *b.cfg.Storage.Files.Complete().MaxBytes,
+		Now: time.Now, Logger: b.clientLog,
 	})
 }
 

@@ -225,9 +225,7 @@ func (in *inboxes) recount(ctx context.Context, found [][]postgres.Entry) error 
 			e.Read, e.Unread, e.State.MarkedUnread = read, 0, false
 			if read.Compare(e.Last.Position) < 0 {
 				behind = append(behind, e)
-				ranges = append(ranges, postgres.Range{
-					Member: read.Member, Channel: read.Channel, After: read.UnreadAfter(), Limit: history.MaxUnread,
-				})
+				ranges = append(ranges, read.Unread(history.MaxUnread))
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"context"
+	"slices"
 
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -60,4 +61,18 @@ func (r *Rooms) awaitPast(ctx context.Context, channel string) *protocol.Error {
 		return unavailable("earlier messages are not stored yet, so the past cannot be hidden")
 	}
 	return nil
+}
+
+// Reload makes all gateways read memberships again whose hidden past has grown, and reports whether
+// that has worked.
+func (r *Rooms) Reload(ctx context.Context, list []postgres.Membership) bool {
+	if r.opts.Grants == nil || len(list) == 0 {
+		return true
+	}
+	changes := make([]postgres.Change, len(list))
+	for i, m := range list {
+		changes[i] = postgres.Change{Membership: m, EndsNoRole: true}
+	}
+	isComplete, _ := r.confirmations.Do(ctx, "", changes) // false after an error
+	return !slices.Contains(isComplete, false)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/files"
+	"github.com/starling-realtime/starling/gateway/chat/imports"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
@@ -54,6 +55,8 @@ type Options struct {
 	Rules *auth.Rules
 	// Rooms is nil without a database.
 	Rooms *rooms.Rooms
+	// Imports is nil without a database.
+	Imports *imports.Imports
 	// Files and Search are nil if no channel is kept.
 	Files  *files.Files
 	Search *search.Search

@@ -2,12 +2,16 @@ package backend
 
 import (
 	"context"
-	"errors"
 
 	"github.com/starling-realtime/starling/gateway/portable"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
-// Import stores lines that the caller has validated.
-func (b *Backend) Import(context.Context, *portable.Import) (portable.Result, error) {
-	return portable.Result{}, errors.ErrUnsupported
+// Import implements [httpapi.Backend].
+func (b *Backend) Import(ctx context.Context, request *portable.Import) (portable.Result, error) {
+	if b.opts.Imports == nil {
+		return portable.Result{}, problemOf(protocol.Errorf(protocol.CodeBadRequest, "imports require spec.storage.postgres"))
+	}
+	result, err := b.opts.Imports.Import(ctx, request)
+	return result, problemOf(err)
 }

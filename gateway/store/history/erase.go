@@ -99,7 +99,7 @@ func (e *eraser) ofMember(ctx context.Context) (hasFoundAll bool, err error) {
 	if err != nil || e.more || e.archiver == nil {
 		return hasFoundAll, err
 	}
-	isNoted := e.noteErasure(ctx, e.Member, began)
+	isNoted := e.noteErasure(ctx, e.Member, began) && e.stopImports(ctx, began) == nil
 	isWritten := e.awaitStored(ctx) // otherwise, a row of the member can appear after the search
 	e.Erasure.ForgetReads()         // again, for those that were on their way between gateways
 	err = e.inArchive(ctx, e.Member, e.cfg.DB.By, e.cfg.DB.Erase)
@@ -114,14 +114,32 @@ func (e *eraser) ofChannel(ctx context.Context) (hasFoundAll bool, err error) {
 	if e.IsKept(e.Channel) && !e.archiver.CanArchive() {
 		return false, ErrDatabase
 	}
+	began := time.Now()
 	hasFoundAll = e.awaitMessages(ctx)
 	e.until = time.Now().Add(eraseTime)
 	err = e.inMemory(ctx, e.channels())
 	if err != nil || e.more || e.archiver == nil {
 		return hasFoundAll, err
 	}
+	if err := e.stopImports(ctx, began); err != nil {
+		return hasFoundAll, fmt.Errorf("noting the deletion: %w", err)
+	}
 	isWritten := e.awaitStored(ctx) // otherwise, a row can appear after the search
 	return hasFoundAll && isWritten, e.inArchive(ctx, e.Channel, e.cfg.DB.Undeleted, e.cfg.DB.DeleteIn)
+}
+
+// stopImports keeps imports from adding the messages up to a time. It waits for one that is being
+// written, so call it before searching the archive.
+func (e *eraser) stopImports(ctx context.Context, until time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, eraseTime)
+	defer cancel()
+	switch {
+	case e.Channel == "":
+		return e.cfg.DB.NoteErasedMessages(ctx, e.Member, until)
+	case e.IsKept(e.Channel):
+		return e.cfg.DB.NoteEmptiedRoom(ctx, e.Channel, until)
+	}
+	return nil
 }
 
 // channels returns those whose memory can have messages to erase.

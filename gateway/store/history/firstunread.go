@@ -41,6 +41,6 @@ func (h *History) FirstUnread(
 	if !h.IsKept(channel) || isReached && h.trustsMemory() {
 		return inMemory, nil
 	}
-	inTable, err := h.cfg.DB.FirstUnread(ctx, member, channel, types, after)
+	inTable, err := h.cfg.DB.FirstUnread(ctx, read, types)
 	return cmp.Or(inTable, inMemory), err
 }

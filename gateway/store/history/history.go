@@ -94,6 +94,7 @@ type History struct {
 	rows      *rowReader
 	barrier   *barrier
 	pauses    pauseDetector
+	imports   recentImports
 	// isGivenUp is set once the other gateways treat this one as stopped.
 	isGivenUp atomic.Bool
 	// unstored is set by [History.Leave].
@@ -186,6 +187,7 @@ func (h *History) Run(ctx context.Context) {
 		archiving.Go(func() { h.archiver.Run(ctx) })
 		archiving.Go(func() { h.confirmer.run(ctx) })
 		archiving.Go(func() { h.watchKept(ctx) })
+		archiving.Go(func() { h.loadImports(ctx) })
 	}
 	timer, pause := time.NewTimer(sleep.ToBeat(workPause)), workPause
 	defer timer.Stop()
@@ -200,6 +202,7 @@ func (h *History) Run(ctx context.Context) {
 			h.archiver.Wake()
 		}
 		anyOpen := h.endLost()
+		h.sendImportGaps()
 		select {
 		case <-ctx.Done():
 			return

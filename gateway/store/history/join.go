@@ -95,7 +95,7 @@ func (h *History) tryResume(channel, after string) (*log.Replay, log.Result) {
 	switch {
 	case h.pauses.wasPaused():
 		return nil, log.Incomplete
-	case h.IsKept(channel) && h.archiver.IsShared():
+	case h.IsKept(channel) && h.archiver.IsShared(), h.imports.mayFollow(channel, after):
 		return nil, log.Broken
 	}
 	return h.log.Resume(channel, after)

@@ -211,7 +211,7 @@ func (h *History) countAfter(
 	for i, position := range positions {
 		channel := position.Channel
 		// rest is what remains to be counted. Each unread message in memory lowers its limit.
-		rest := postgres.Range{Member: member, Channel: channel, After: position.UnreadAfter(), Limit: MaxUnread}
+		rest := position.Unread(MaxUnread)
 		reached, looked := false, 0
 		skipsMemory := h.IsKept(channel) && (!isTrusted || h.log.HasCopies(channel, position.At))
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {

@@ -75,6 +75,8 @@ const growingRows = `
 	INSERT INTO $.membership_log (channel, member, kind) SELECT 'crowd', 'member' || n % 9, kind FROM numbers,
 		unnest('{add,role}'::text[]) kind;
 	INSERT INTO $.renewals SELECT sha256(n::text::bytea), at - interval '1 hour' FROM numbers;
+	INSERT INTO $.removals SELECT sha256(n::text::bytea), at FROM numbers;
+	INSERT INTO $.imports SELECT 'imported:' || n, at, at FROM numbers;
 	UPDATE $.expiry SET since = now() WHERE keep > 0`
 
 func worldKeeps() keeps { return keeps{"hour": time.Hour, "room": 8760 * time.Hour} }

@@ -85,11 +85,11 @@ func inboxes() map[string]cost {
 		"count among own":       count(0, 300, postgres.Range{Channel: "monologue"}),
 
 		"first unread": {run: func(w *world) {
-			mid, err := w.FirstUnread(w.ctx, "ann", "long", nil, w.stored("long", 7).Position)
+			mid, err := w.FirstUnread(w.ctx, w.readUpTo("long", 7), nil)
 			w.is([]any{"long-8", nil}, []any{mid, err})
 		}},
 		"first unread among own": {most: 300, run: func(w *world) {
-			w.do(w.FirstUnread(w.ctx, "ann", "monologue", []string{"message"}, w.stored("monologue", 7).Position))
+			w.do(w.FirstUnread(w.ctx, w.readUpTo("monologue", 7), []string{"message"}))
 		}},
 		"first attempt of a late retry": {run: func(w *world) {
 			w.do(w.FindSent(w.ctx, postgres.Sent{Channel: "long", Member: "bob", Key: "unknown", Since: time.Unix(0, 0)}))
@@ -157,4 +157,9 @@ func searches() map[string]cost {
 			w.has(2, w.do(w.MessagesAt(w.ctx, places(w, "deleted", "long", "large", "large", "large"), 1000)))
 		}},
 	}
+}
+
+// readUpTo returns Ann's position at the nth message of a channel.
+func (w *world) readUpTo(channel string, n int) postgres.Read {
+	return postgres.Read{Member: "ann", Channel: channel, Position: w.stored(channel, n).Position}
 }

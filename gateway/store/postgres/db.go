@@ -101,6 +101,8 @@ type DB struct {
 	access, inbox, totals, rooms quota
 	// files is for the bytes of files, search for searches, and upkeep for work that nobody waits for.
 	files, search, upkeep quota
+	// imports is for imports, and for what must wait for them.
+	imports quota
 	// reading counts the calls of [share] that have not returned.
 	reading atomic.Int64
 	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
@@ -181,6 +183,7 @@ func Open(cfg Config) (*DB, error) {
 	db.files = db.newQuota(1, timeouts+byIndex+durable)
 	db.search = db.newQuota(1, timeouts+byIndex)
 	db.upkeep = db.newQuota(1, timeouts+byIndex+durable)
+	db.imports = db.newQuota(1, timeouts+byIndex+durable)
 	_, _ = rand.Read(db.id[:]) // never fails
 	db.lookups = db.newLookups()
 	db.functions.define(db.schema)

@@ -37,11 +37,17 @@ type useWrite struct {
 	added, changed struct{ mids, ids []string }
 }
 
-func (w *useWrite) add(m *message.Message) {
+// addListed adds the files that a message lists, and returns them.
+func (w *useWrite) addListed(m *message.Message) []string {
 	ids := m.Files()
 	for _, id := range ids {
 		w.added.mids, w.added.ids = append(w.added.mids, m.MID), append(w.added.ids, id)
 	}
+	return ids
+}
+
+func (w *useWrite) add(m *message.Message) {
+	ids := w.addListed(m)
 	if m.Change.Kind != message.Original {
 		w.changed.mids, w.changed.ids = append(w.changed.mids, m.MID), append(w.changed.ids, strings.Join(ids, "\n"))
 	}

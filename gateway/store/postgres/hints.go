@@ -78,9 +78,9 @@ func sweptTables() []sweptTable {
 	return []sweptTable{
 		{
 			name: "mentions", key: []string{"mid", "member"}, action: `DELETE FROM starling.mentions`,
-			isDead: `NOT (` + hasMessage + ` AND EXISTS (
+			isDead: `NOT (` + hasMessage + ` AND (x.since = ` + awaitsMembership + ` OR EXISTS (
 				SELECT FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member AND s.since = x.since
-				OFFSET 0))`,
+				OFFSET 0)))`,
 		},
 		{
 			name: "thread_reads", key: []string{"member", "channel", "about"}, action: `DELETE FROM starling.thread_reads`,

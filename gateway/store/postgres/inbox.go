@@ -108,7 +108,7 @@ func (r *row) intoPreview() []any {
 }
 
 const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, ` + stateNames + `, m.caught_up,
-		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned, (
+		m.counts_imports, m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned, (
 			SELECT true FROM (SELECT q.member, m.channel, m.since, m.muted) s, ` + mayBeUnread + ` LIMIT 1) IS true,
 		(SELECT data FROM starling.room_data d WHERE d.channel = m.channel)
 	FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[], $10::boolean[])
@@ -116,7 +116,8 @@ const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, ` + stateNa
 		SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
 			SELECT s.*, greatest(s.since, m.at) AS ts, m.*
 			FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
-				SELECT channel, since, role, data, caught_up, hidden_until, ` + stateColumns + `
+				SELECT channel, since, role, data, ` + caughtUp + ` AS caught_up, hidden_until, ` + stateColumns + `,
+					counts_imports, ` + lowestUnreadBoot + ` AS lowest_boot
 				FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 			) s LEFT JOIN LATERAL (
 				SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM starling.messages m
@@ -131,8 +132,10 @@ const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, ` + stateNa
 		SELECT c.counted, c.scanned FROM (VALUES (
 			m.channel, greatest(r.at, m.caught_up, '-infinity'),
 			CASE WHEN m.caught_up >= r.at THEN NULL ELSE r.boot END, r.number, -- NULL excludes the whole millisecond
-			CASE WHEN r.mid IS DISTINCT FROM m.mid THEN m.at END, m.boot, m.number + 1, $9::bigint, q.member
-		)) r (channel, at, boot, number, until, until_boot, until_number, most, member), LATERAL (` + countRange + `) c
+			CASE WHEN r.mid IS DISTINCT FROM m.mid THEN m.at END, m.boot, m.number + 1, $9::bigint, q.member,
+			m.lowest_boot
+		)) r (channel, at, boot, number, until, until_boot, until_number, most, member, lowest_boot),
+		LATERAL (` + countRange + `) c
 	) c`
 
 // Inboxes returns the entries for each query. It looks at the last message of each given channel.
@@ -169,7 +172,7 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
 	into := slices.Concat([]any{&n}, e.into(), intoState(&e.State), []any{(*millis)(&e.Read.CaughtUp)},
-		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
+		[]any{&e.Read.CountsImports, &e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
 		[]any{&e.Unread, &e.Scanned, &e.MayHaveMentions, &e.RoomData})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxesSQL, args, into, func() {
@@ -203,12 +206,15 @@ const (
 // unread counts at least once, unless the query has a further position than the table.
 const totalsSQL = `SELECT ARRAY(
 		SELECT c.n - 1 FROM ` + channelsOfTotal + `, LATERAL (
-			SELECT member, channel, caught_up, ` + isMarkedUnread + ` AS is_marked FROM starling.memberships s
+			SELECT member, channel, ` + caughtUp + ` AS caught_up, ` + lowestUnreadBoot + ` AS lowest_boot,
+				` + isMarkedUnread + ` AS is_marked
+			FROM starling.memberships s
 			WHERE s.member = q.member AND s.channel = c.channel AND NOT muted AND NOT ` + isHidden + ` LIMIT 1
 		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true LEFT JOIN LATERAL (
 			SELECT true AS found FROM (
 				SELECT sender FROM starling.messages m
 				WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at >= greatest(c.at, r.at, s.caught_up + interval '1 ms')
+					AND m.boot >= s.lowest_boot
 					AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 						AND (m.at, m.boot, m.number) > (c.at, c.boot, c.number)) IS NOT false
 					AND ` + newestMain + ` LIMIT ` + countScan + `

@@ -41,6 +41,7 @@ func indexes() []index {
 		{"copies_at", "copies", "(at)"},
 		{"erasures_at", "erasures", "(at)"},
 		{"mentions_direct", "mentions", "(channel, member, at) WHERE is_direct AND about <> ''"},
+		{"memberships_without_past", "memberships", "(channel) WHERE " + hasJoinedWithoutPast},
 	}
 }
 

@@ -111,6 +111,7 @@ const removeMemberFunction = `
 			END;
 		END LOOP;
 		INSERT INTO starling.membership_log (channel, member, kind) VALUES ($1, $2, 'remove');
+		` + noteRemoval + membershipHash + ofArguments + `;
 		INSERT INTO starling.membership_changes (added, id, channel, member)
 		SELECT false, starling.next_change(), $1, $2 WHERE existed;
 		RETURN existed;

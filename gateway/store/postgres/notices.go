@@ -23,8 +23,9 @@ const noticeTable = `
 	COMMENT ON TABLE starling.notices IS 'Notices about unread messages that gateways are about to send';`
 
 const (
-	// isInPeriod is the condition that a message m belongs to a period p of a channel.
-	isInPeriod = `m.channel = ANY (ARRAY[p.channel]) AND m.at > p.after AND m.at <= p.until`
+	// isInPeriod is the condition that a message m belongs to a period p of a channel. Imported ones
+	// never do.
+	isInPeriod = `m.channel = ANY (ARRAY[p.channel]) AND m.at > p.after AND m.at <= p.until AND m.boot > ` + importBoot
 	// newestInPeriod finds the newest message of a period p.
 	newestInPeriod = `SELECT mid, sender FROM starling.messages m WHERE ` + isInPeriod + ` AND ` + newestMain + ` LIMIT 1`
 	// missedInPeriod finds the newest message of a period p that the member of a membership s has not
@@ -276,7 +277,8 @@ const leaseSQL = `WITH leased AS (
 			SELECT mid FROM (
 				SELECT mid, sender FROM starling.messages x
 				WHERE x.channel = ANY (ARRAY[p.channel])
-					AND x.at BETWEEN greatest(r.at, s.caught_up + interval '1 ms', '-infinity') AND m.at
+					AND x.at BETWEEN greatest(r.at, ` + caughtUp + ` + interval '1 ms', '-infinity') AND m.at
+					AND x.boot >= ` + lowestUnreadBoot + `
 					AND ((x.at, x.boot, x.number) > (r.at, r.boot, r.number)) IS NOT false
 					AND ((x.at, x.boot, x.number) <= (m.at, m.boot, m.number)) IS true
 					AND x.about IS NULL AND x.payload IS NOT NULL

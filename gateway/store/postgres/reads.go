@@ -32,6 +32,8 @@ type Read struct {
 	// CaughtUp is the time up to which messages don't count as unread although the member has not read
 	// them, in Unix milliseconds, or 0. It belongs to the membership: see [MemberFields].
 	CaughtUp int64
+	// CountsImports is set if imported messages can be unread: see [importTables].
+	CountsImports bool
 	// HasMark is set if the member has marked the room as unread, even if a further position has
 	// ended that. Only [DB.Reads] sets it.
 	HasMark bool
@@ -43,6 +45,13 @@ func (r *Read) UnreadAfter() message.Position {
 		return message.Position{At: r.CaughtUp + 1}
 	}
 	return r.Position
+}
+
+// Unread returns the range of the messages that may be unread, with a limit.
+func (r *Read) Unread(limit int) Range {
+	return Range{
+		Member: r.Member, Channel: r.Channel, After: r.UnreadAfter(), Limit: limit, WithImports: r.CountsImports,
+	}
 }
 
 // saveReadsSQL returns the statement of [DB.SaveReads]. $7 is when the gateway sent it. It can hang
@@ -144,12 +153,14 @@ func (db *DB) Reads(ctx context.Context, member string, channels []string) ([]Re
 	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" && r.CaughtUp == 0 && !r.HasMark }), err
 }
 
-const findReadsSQL = `SELECT ` + readColumns + `, s.member, s.channel, m.caught_up, m.has_mark IS true, n
-	FROM unnest($1::text[], $2::text[]) WITH ORDINALITY s (member, channel, n)
-	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true LEFT JOIN LATERAL (
-		SELECT caught_up, marked_unread_at IS NOT NULL AS has_mark FROM starling.memberships m
-		WHERE m.member = s.member AND m.channel = s.channel LIMIT 1
-	) m ON true`
+const findReadsSQL = `SELECT ` + readColumns + `, s.member, s.channel, ` + caughtUp + `,
+		s.counts_imports IS true, s.marked_unread_at IS NOT NULL, n
+	FROM (
+		SELECT * FROM unnest($1::text[], $2::text[]) WITH ORDINALITY q (member, channel, n) LEFT JOIN LATERAL (
+			SELECT caught_up, counts_imports, marked_unread_at FROM starling.memberships m
+			WHERE m.member = q.member AND m.channel = q.channel LIMIT 1
+		) m ON true
+	) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true`
 
 func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, error) {
 	var (
@@ -162,7 +173,7 @@ func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, er
 	}
 	list := make([]Read, len(questions))
 	err := db.readers.use(ctx, "loading read positions", func(c *conn) error {
-		into := append(r.into(), &r.Member, &r.Channel, (*millis)(&r.CaughtUp), &r.HasMark, &n)
+		into := append(r.into(), &r.Member, &r.Channel, (*millis)(&r.CaughtUp), &r.CountsImports, &r.HasMark, &n)
 		return c.query(ctx, findReadsSQL, []any{members, channels}, into, func() { list[n-1] = r })
 	})
 	return list, err
@@ -182,6 +193,16 @@ type Range struct {
 	After, From message.Position
 	// Limit is where counting stops.
 	Limit int
+	// WithImports includes imported messages.
+	WithImports bool
+}
+
+// lowestBoot is [lowestUnreadBoot] for the range.
+func (r *Range) lowestBoot() boot {
+	if r.WithImports {
+		return boot(ImportBoot)
+	}
+	return boot(ImportBoot + 1)
 }
 
 // Counted is the result for a [Range].
@@ -204,7 +225,7 @@ const newestMain = `m.about IS NULL AND m.payload IS NOT NULL
 const countRange = `WITH latest AS MATERIALIZED (
 		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
 			SELECT sender, m.boot, m.number FROM starling.messages m
-			WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until
+			WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until AND m.boot >= r.lowest_boot
 				AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 					AND (m.at, m.boot, m.number) < (r.until, r.until_boot, r.until_number)) IS true
 				AND ` + newestMain + ` LIMIT ` + countScan + `
@@ -216,7 +237,8 @@ const countRange = `WITH latest AS MATERIALIZED (
 
 const countSQL = `SELECT counted, scanned, coalesce(newest_boot, 0), coalesce(newest_number, 0)
 	FROM unnest($2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[], $6::timestamptz[], $7::bigint[], $8::bigint[],
-		$9::bigint[], $1::text[]) r(channel, at, boot, number, until, until_boot, until_number, most, member),
+		$9::bigint[], $1::text[], $10::bigint[])
+		r(channel, at, boot, number, until, until_boot, until_number, most, member, lowest_boot),
 	LATERAL (` + countRange + `) c`
 
 // Count returns the number of messages in each range that its member has not sent, and that are
@@ -227,15 +249,17 @@ func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err 
 		member, channel []string
 		after, from     positions
 		most            []int
+		lowest          []boot
 	)
 	for _, r := range ranges {
 		member = append(member, r.Member)
 		channel = append(channel, r.Channel)
 		most = append(most, max(0, r.Limit))
+		lowest = append(lowest, r.lowestBoot())
 		after.add(cmp.Or(r.After, message.Position{At: -never}))
 		from.add(cmp.Or(r.From, message.Position{At: never}))
 	}
-	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most}
+	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most, lowest}
 	var n Counted
 	err = db.readers.use(ctx, "counting messages", func(c *conn) error {
 		into := []any{&n.Unread, &n.Scanned, (*boot)(&n.Newest.Boot), &n.Newest.Number}
@@ -244,21 +268,21 @@ func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err 
 	return counts, err
 }
 
-// FirstUnread returns the first message of a channel after a position that [DB.Count] would count,
-// or "". If types are given, it has one of them. It only looks at 1,000, including the member's
-// own.
-func (db *DB) FirstUnread(
-	ctx context.Context, member, channel string, types []string, after message.Position,
-) (mid string, err error) {
+// FirstUnread returns the first message after a read position that [DB.Count] would count, or "".
+// If types are given, it has one of them. It only looks at 1,000, including the member's own.
+func (db *DB) FirstUnread(ctx context.Context, read Read, types []string) (mid string, err error) {
 	const first = `SELECT mid FROM (
 			SELECT mid, sender, type FROM starling.messages m WHERE channel = ANY (ARRAY[@channel]) AND at >= @at
+				AND boot >= @lowest_boot
 				AND ((at, boot, number) > (@at, @boot, @number)) IS true AND about IS NULL AND payload IS NOT NULL
 			ORDER BY channel, at, boot, number - 0 LIMIT ` + countScan + `
 		) m WHERE sender IS DISTINCT FROM @member AND (type = ANY (@types::text[]) OR @any::boolean) LIMIT 1`
-	after = cmp.Or(after, message.Position{At: -never})
+	unread := read.Unread(0)
+	after := cmp.Or(unread.After, message.Position{At: -never})
 	args := []any{named{
-		"member": member, "channel": channel, "types": types, "any": len(types) == 0,
-		"at": millis(after.At), "boot": boot(after.Boot), "number": int64(after.Number),
+		"member": read.Member, "channel": read.Channel, "types": types, "any": len(types) == 0,
+		"lowest_boot": unread.lowestBoot(),
+		"at":          millis(after.At), "boot": boot(after.Boot), "number": int64(after.Number),
 	}}
 	err = db.readers.use(ctx, "looking for the first unread message", func(c *conn) error {
 		return c.query(ctx, first, args, []any{&mid}, nil)

@@ -38,6 +38,7 @@ const setRoomFunction = `
 			INSERT INTO starling.room_data AS r VALUES ($1, new_data::json)
 			ON CONFLICT (channel) DO UPDATE SET data = excluded.data WHERE r.data::text <> new_data;
 		ELSE
+			` + noteRemoval + roomDataHash + ofArguments + `;
 			DELETE FROM starling.room_data r WHERE r.channel = $1 COLLATE "C";
 		END IF;
 		IF NOT FOUND THEN
@@ -75,6 +76,7 @@ func (db *DB) ShowPast(ctx context.Context, m Membership) error {
 	const show = `WITH shown AS (
 			UPDATE starling.memberships SET hidden_until = NULL WHERE channel = $1 AND member = $2 AND hidden_until IS NOT NULL
 			RETURNING channel, member
+		), noted AS (` + noteRemoval + hiddenPastHash + ofArguments + `
 		) INSERT INTO starling.membership_changes (added, id, channel, member)
 		SELECT true, starling.next_change(), channel, member FROM shown RETURNING true`
 	_, err := db.changeMembership(ctx, m.Channel, show, m.Channel, m.Member)

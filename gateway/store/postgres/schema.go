@@ -39,6 +39,7 @@ func migrations() []migration {
 		{sql: webhookTable},
 		{}, // replaces starling.publish, which now refuses payloads that are nested too deeply
 		{sql: markColumn, alters: []string{"memberships"}},
+		{sql: importTables + removalTable, alters: []string{"memberships"}},
 	}
 }
 

@@ -95,6 +95,16 @@ func parseOffset(text string) (p offset, err error) {
 	return p, nil
 }
 
+// OffsetTime returns a time at or shortly before which an offset was issued. It is zero for an
+// invalid one.
+func OffsetTime(text string) time.Time {
+	p, err := parseOffset(text)
+	if err != nil {
+		return time.Time{}
+	}
+	return time.UnixMilli(max(p.watermark, p.time().UnixMilli()))
+}
+
 func (p *offset) find(id uint32) int {
 	return slices.IndexFunc(p.parts, func(x part) bool { return x.id == id })
 }

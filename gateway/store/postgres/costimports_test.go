@@ -1,0 +1,52 @@
+package postgres_test
+
+import (
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+)
+
+// old returns a message to import, with each kind of hint. It precedes the rows that grow.
+func (w *world) old(channel string) message.Message {
+	m := w.rich(channel, "")
+	m.At, m.Boot = w.past-time.Hour.Milliseconds(), postgres.ImportBoot
+	return m
+}
+
+func (w *world) runImport(in postgres.Import) *postgres.Imported {
+	in.Settled = time.Now()
+	return w.do(w.Import(w.ctx, &in)).(*postgres.Imported)
+}
+
+func imports() map[string]cost {
+	written := []postgres.Verdict{postgres.Written}
+	return map[string]cost{
+		"import messages": {most: 400, run: func(w *world) {
+			out := w.runImport(postgres.Import{Messages: []message.Message{w.old("album"), w.old("edited"), w.old("crowd")}})
+			w.has(3, out.Channels)
+		}},
+		"import a room's data": {run: func(w *world) {
+			in := postgres.Import{Rooms: []postgres.RoomData{{Channel: w.fresh(), Data: []byte("{}")}}}
+			w.is(written, w.runImport(in).Rooms)
+		}},
+		"import a membership": {most: 200, run: func(w *world) {
+			m := postgres.ImportedMember{
+				Channel: "crowd", Member: w.fresh(), Role: "member", State: message.MemberState{MarkedUnread: true}, HiddenUntil: 1,
+			}
+			w.is(written, w.runImport(postgres.Import{Members: []postgres.ImportedMember{m}}).Members)
+		}},
+		"import a membership that exists": {most: 200, run: func(w *world) {
+			m := postgres.ImportedMember{Channel: "long", Member: w.fresh(), Since: 1, Read: "long-7"}
+			w.sql("SELECT $.add_member('long', '" + m.Member + "')")
+			w.begin()
+			w.is(written, w.runImport(postgres.Import{Members: []postgres.ImportedMember{m}}).Members)
+			w.sql("SELECT $.remove_member('long', '" + m.Member + "')")
+		}},
+		"note what imports must not bring back": {run: func(w *world) {
+			w.do(w.NoteDeletedMember(w.ctx, w.fresh()))
+			w.do(w.NoteEmptiedRoom(w.ctx, "emptied", time.Now()))
+		}},
+		"read recent imports": {run: func(w *world) { w.has(10, w.do(w.RecentImports(w.ctx, time.UnixMilli(0), 10))) }},
+	}
+}

@@ -1,0 +1,252 @@
+package postgres
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// An import is one transaction of two round trips. The first takes a lock that all imports share,
+// and looks up what the tables have. The second writes the rest. importmessages.go and
+// importmembers.go have the statements of both.
+
+// importTables is part of the nineteenth migration.
+//
+// Imported messages only count as unread with counts_imports, which an imported read position sets.
+// imports.until lets other counts begin after them: the room has no live message up to that time.
+// imports.at is when messages were last added.
+//
+// imported_past tells a hidden_until from an import from one of [DB.AddWithoutPast].
+const importTables = `
+	CREATE TABLE IF NOT EXISTS starling.imports (
+		channel text COLLATE "C" PRIMARY KEY, until timestamptz(3) NOT NULL, at timestamptz NOT NULL
+	);
+	CREATE INDEX IF NOT EXISTS imports_at ON starling.imports (at);
+	ALTER TABLE starling.memberships
+		ADD IF NOT EXISTS counts_imports boolean NOT NULL DEFAULT false,
+		ADD IF NOT EXISTS imported_past boolean NOT NULL DEFAULT false;
+	COMMENT ON TABLE starling.imports IS 'Rooms that have imported messages';
+	COMMENT ON COLUMN starling.memberships.counts_imports IS 'Imported messages can be unread';
+	COMMENT ON COLUMN starling.memberships.imported_past IS 'An import has set hidden_until';`
+
+// ImportBoot is the boot of all imported messages. No gateway has it.
+const ImportBoot hub.Boot = 0
+
+const (
+	// importBoot is [ImportBoot] as it is stored: see [boot].
+	importBoot = `'-9223372036854775808'::bigint`
+	// lowestUnreadBoot is the lowest boot of the messages that can be unread in a membership s. An
+	// index can test that without reading the rows.
+	lowestUnreadBoot = `(` + importBoot + ` + (s.counts_imports IS NOT true)::int)`
+	// caughtUp is [Read.CaughtUp] of a membership s, of which all but the channel may be NULL.
+	caughtUp = `greatest(s.caught_up, CASE WHEN s.counts_imports IS NOT true
+		THEN (SELECT until FROM starling.imports i WHERE i.channel = s.channel) END)`
+)
+
+// An Import has rows that are written completely or not at all.
+type Import struct {
+	Rooms []RoomData
+	// Messages have [ImportBoot], and positions that no other message has.
+	Messages []message.Message
+	// IsUnfit has the indexes of the messages that must only be looked up.
+	IsUnfit map[int]bool
+	Members []ImportedMember
+	// Settled is a time up to which the table has all live messages.
+	Settled time.Time
+	// DryRun writes nothing.
+	DryRun bool
+}
+
+// RoomData is what all members of a room see of it.
+type RoomData struct {
+	Channel string
+	Data    json.RawMessage
+}
+
+// A Verdict says what an import does with a row.
+type Verdict uint8
+
+// The verdicts.
+const (
+	// Written rows are added or, for memberships, updated.
+	Written Verdict = iota
+	// Skipped rows are stored already, or were removed.
+	Skipped
+	// Unfit messages are new, but in [Import.IsUnfit].
+	Unfit
+	// InOtherChannel means that another channel has a message with that ID.
+	InOtherChannel
+	// TooManyRooms means that the member has [MaxMemberships].
+	TooManyRooms
+)
+
+// Imported is the result of an [Import].
+type Imported struct {
+	// Rooms, Messages and Members have a verdict for each row.
+	Rooms, Messages, Members []Verdict
+	// Channels has those of the messages that any import has added to, not only this one. So a
+	// repetition still reports what a request has written before it failed.
+	Channels []ImportedChannel
+	// Hidden has the memberships whose hidden past has grown.
+	Hidden []Membership
+}
+
+// An ImportedChannel says when messages were last imported into a channel.
+type ImportedChannel struct {
+	Channel string `json:"channel"`
+	// At is in Unix microseconds by the database's clock. It grows with each import.
+	At int64 `json:"at"`
+}
+
+// importedColumns are those of an [ImportedChannel].
+const importedColumns = `channel, (extract(epoch FROM at) * 1000000)::bigint`
+
+// RecentImports returns up to limit channels with imports after a time, latest first.
+func (db *DB) RecentImports(ctx context.Context, after time.Time, limit int) (list []ImportedChannel, err error) {
+	const recent = `SELECT ` + importedColumns + ` FROM starling.imports
+		WHERE at > @after ORDER BY at DESC LIMIT @limit`
+	var found ImportedChannel
+	err = db.imports.use(ctx, "reading recent imports", func(c *conn) error {
+		args := []any{named{"after": after, "limit": limit}}
+		return c.query(ctx, recent, args, []any{&found.Channel, &found.At}, func() { list = append(list, found) })
+	})
+	return list, err
+}
+
+// lockImports waits for other imports into this schema. So they cannot deadlock, and what one has
+// looked up stays true until it commits.
+func (db *DB) lockImports() statement {
+	return statement{
+		sql: `SELECT pg_advisory_xact_lock(hashtextextended($1, 7236832785617907813))`, args: []any{db.cfg.Schema},
+	}
+}
+
+// Import writes the rows that are new. It never replaces one, and adds nothing that was removed.
+// After an error, they may or may not be stored: call it again.
+func (db *DB) Import(ctx context.Context, in *Import) (*Imported, error) {
+	out := new(Imported)
+	err := db.imports.use(ctx, "importing", func(c *conn) error {
+		defer c.rollBack(ctx)
+		*out = Imported{}
+		removed, rooms := newRemovals(in), &roomImport{list: in.Rooms}
+		messages, members := &messageImport{db: db, in: in}, &memberImport{list: in.Members}
+		looks := slices.Concat(removed.look(), rooms.look(), messages.look(), members.look())
+		if !in.DryRun {
+			looks = slices.Insert(looks, 0, db.lockImports())
+		}
+		if err := c.begin(ctx, looks...); err != nil {
+			return err
+		}
+		out.Rooms, out.Messages = rooms.decide(), messages.decide(removed)
+		out.Members = members.decide(removed, messages.added, db.cfg.Now())
+		if in.DryRun {
+			return nil
+		}
+		return c.queryAll(ctx, slices.Concat(rooms.write(), messages.write(removed, out), members.write(out),
+			[]statement{{sql: awaitStandby}, {sql: "COMMIT"}})...)
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(in.Rooms)+len(in.Members)+len(out.Hidden) > 0 && !in.DryRun {
+		sleep.Wake(db.pending)
+	}
+	return out, nil
+}
+
+// removals has the times up to which the messages of an import's channels and members were deleted,
+// in Unix milliseconds. It is [never] for a member who was deleted.
+type removals struct{ channels, members map[string]int64 }
+
+// newRemovals returns those of an import, which have no times before [removals.look].
+func newRemovals(in *Import) *removals {
+	r := &removals{make(map[string]int64), make(map[string]int64)}
+	for i := range in.Messages {
+		m := &in.Messages[i]
+		r.channels[m.Channel] = -never
+		r.members[m.From] = -never
+	}
+	for i := range in.Members {
+		r.members[in.Members[i].Member] = -never
+	}
+	return r
+}
+
+func (r *removals) look() []statement {
+	find := func(column, until string, times map[string]int64) statement {
+		var (
+			name string
+			at   millis
+		)
+		sql := `SELECT * FROM (SELECT ` + column + `, ` + until + ` AS until FROM unnest(@names::text[]) c (` + column + `)
+			OFFSET 0) found WHERE until IS NOT NULL`
+		return statement{sql, []any{named{"names": keysOf(times)}}, []any{&name, &at}, func() { times[name] = int64(at) }}
+	}
+	return []statement{
+		find("channel", removedAt(roomMessagesHash), r.channels), find("member", erasedUntil(), r.members),
+	}
+}
+
+// erasedUntil returns the SQL for the time up to which the member of a row c was erased, or NULL.
+func erasedUntil() string {
+	return `CASE WHEN ` + removedAt(memberHash) + ` IS NULL THEN ` + removedAt(memberMessagesHash) + `
+		ELSE 'infinity' END`
+}
+
+func keysOf[V any](m map[string]V) []string {
+	return slices.AppendSeq(make([]string, 0, len(m)), maps.Keys(m)) // nil would be NULL
+}
+
+// A roomImport imports the data of rooms.
+type roomImport struct {
+	list []RoomData
+	// isTaken has the channels that have data, or had some.
+	isTaken        map[string]bool
+	channels, data []string
+}
+
+func (x *roomImport) look() []statement {
+	if len(x.list) == 0 {
+		return nil
+	}
+	sql := `SELECT channel FROM unnest(@channels::text[]) c (channel)
+		WHERE (SELECT true FROM starling.room_data d WHERE d.channel = c.channel)
+			OR ` + removedAt(roomDataHash) + ` IS NOT NULL`
+	channels, channel := make([]string, len(x.list)), ""
+	for i, r := range x.list {
+		channels[i] = r.Channel
+	}
+	x.isTaken = make(map[string]bool)
+	return []statement{{sql, []any{named{"channels": channels}}, []any{&channel}, func() { x.isTaken[channel] = true }}}
+}
+
+func (x *roomImport) decide() []Verdict {
+	verdicts := make([]Verdict, len(x.list))
+	for i, r := range x.list {
+		if x.isTaken[r.Channel] || r.Data == nil {
+			verdicts[i] = Skipped
+			continue
+		}
+		x.isTaken[r.Channel] = true
+		x.channels, x.data = append(x.channels, r.Channel), append(x.data, string(r.Data))
+	}
+	return verdicts
+}
+
+func (x *roomImport) write() []statement {
+	const add = `WITH woken AS (
+			INSERT INTO starling.room_data SELECT channel, data::json FROM unnest(@channels::text[], @data::text[])
+				new (channel, data)
+			ON CONFLICT DO NOTHING RETURNING channel, '' AS member
+		) ` + wakeInboxes
+	if len(x.channels) == 0 {
+		return nil
+	}
+	return []statement{{sql: add, args: []any{named{"channels": x.channels, "data": x.data}}}}
+}
