@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
+	"slices"
 )
 
 // An Object iterates over the fields of a valid JSON object.
@@ -48,6 +49,23 @@ func Field(value []byte, name string) (found []byte) {
 		}
 	}
 	return found
+}
+
+// With returns a copy of valid JSON in which the field that [Field] finds has another value. All
+// other bytes stay. Without that field, it returns the argument.
+func With(object []byte, name string, value []byte) []byte {
+	start, end := 0, 0
+	for o, ok := NewObject(object); ok; {
+		var key, field []byte
+		if key, field, ok = o.Next(); ok && string(key) == name {
+			end = len(object) - len(o.rest)
+			start = end - len(field)
+		}
+	}
+	if end == 0 {
+		return object
+	}
+	return slices.Concat(object[:start], value, object[end:])
 }
 
 // Elements returns up to limit elements of a result of [Field], if that is an array.

@@ -8,8 +8,8 @@
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
 // sorts a large one, total.go adds it up, watch.go says when to read it again, mentions.go lists
-// and clears mentions, past.go hides a room's past, notices.go finds notices, and noticesender.go
-// sends them.
+// and clears mentions, past.go hides a room's past, notices.go finds notices, noticesender.go sends
+// them, batches.go changes many memberships, people.go deletes a member, and export.go exports.
 package rooms
 
 import (
@@ -180,7 +180,7 @@ func (r *Rooms) Set(
 	if err := r.refusalOf(err); err != nil {
 		return false, false, err
 	}
-	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, EndsNoRole: added || fields.Role == nil})
+	isConfirmed := r.confirm(ctx, changeOf(m, fields, added))
 	return added, !isConfirmed, nil
 }
 
@@ -229,16 +229,19 @@ func (r *Rooms) Update(
 	return exists, !isConfirmed, nil
 }
 
-// confirm applies a change on all gateways, and reports whether that has worked. Call it even if
+// confirm applies changes on all gateways, and reports whether that has worked. Call it even if
 // nothing has changed: an earlier request may not have applied yet.
-func (r *Rooms) confirm(ctx context.Context, c postgres.Change) bool {
-	if r.opts.Grants == nil {
+func (r *Rooms) confirm(ctx context.Context, list ...postgres.Change) bool {
+	if r.opts.Grants == nil || len(list) == 0 {
 		return true
 	}
-	c.Outcome = r.recent.get(c.Membership)
+	for i := range list {
+		list[i].Outcome = r.recent.get(list[i].Membership)
+	}
 	h, committed := r.opts.History, time.Now()
-	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
-	if !isComplete || !c.MayRevoke() {
+	answers, _ := r.confirmations.Do(ctx, list[0].Channel, list)
+	isComplete := !slices.Contains(answers, false)
+	if !isComplete || !slices.ContainsFunc(list, postgres.Change.MayRevoke) {
 		return isComplete && !h.HasUnreachableGateways()
 	}
 	// The other instance of an overlapping deployment can't be asked, but it reads the same tables.

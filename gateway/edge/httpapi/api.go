@@ -114,6 +114,9 @@ func operations() []operation {
 		{"updateMembership", http.MethodPatch, membership, auth.Members, (*API).updateMembership, nil},
 		{"removeMembership", remove, membership, auth.Members, (*API).removeMembership, nil},
 		{"importLines", post, "/v1/import", auth.Import, (*API).importLines, nil},
+		{"exportLines", get, "/v1/export", auth.Export, (*API).exportLines, []string{"channel", "member", "cursor"}},
+		{"addMemberships", post, "/v1/memberships", auth.Members, (*API).addMemberships, nil},
+		{"deleteMember", remove, member, auth.Members, (*API).deleteMember, nil},
 	}
 }
 

@@ -39,6 +39,8 @@ type Backend interface {
 	SetMembership(
 		ctx context.Context, channel, memberID string, fields postgres.MemberFields,
 	) (added, partial bool, _ error)
+	// SetMemberships is SetMembership for each of some different memberships.
+	SetMemberships(ctx context.Context, list []postgres.MemberSetting) ([]MembershipSet, error)
 	// RemoveMembership ends a membership, and reports whether it existed.
 	RemoveMembership(ctx context.Context, channel, memberID string) (removed, partial bool, _ error)
 	// UpdateMembership is like SetMembership, but never adds the member, and ignores CaughtUp.
@@ -82,6 +84,10 @@ type Backend interface {
 	EraseChannel(ctx context.Context, channel string) (Erased, error)
 	// Import stores lines that have passed [portable.Line.Check]. It may keep and change them.
 	Import(ctx context.Context, lines *portable.Import) (portable.Result, error)
+	// Export returns a page of an export.
+	Export(ctx context.Context, q postgres.ExportFilter, cursor string) (portable.Page, error)
+	// DeleteMember ends a member's connections and memberships, and erases all that is stored of it.
+	DeleteMember(ctx context.Context, memberID string) (Erased, error)
 	// Member returns a member's connections.
 	Member(ctx context.Context, memberID string) (Member, error)
 	// Unread counts what a member has not read of each channel.
@@ -180,6 +186,14 @@ type Edited struct {
 	Rev uint64 `json:"rev,omitempty"`
 	// Partial is that of [Published].
 	Partial bool `json:"partial,omitempty"`
+}
+
+// MembershipSet is the result of adding or updating a membership.
+type MembershipSet struct {
+	Added   bool `json:"added"`
+	Partial bool `json:"partial,omitempty"`
+	// Refusal says why this membership of a batch was not set, or is nil.
+	Refusal *Problem `json:"-"`
 }
 
 // MarkedRead is the result of marking a channel as read.

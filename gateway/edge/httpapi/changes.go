@@ -1,6 +1,11 @@
 package httpapi
 
-import "encoding/json"
+import (
+	"cmp"
+	"encoding/json"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+)
 
 type editRequest struct {
 	Payload json.RawMessage `json:"payload"`
@@ -24,9 +29,32 @@ func (a *API) deleteMessage(c *call) (any, error) {
 	return a.opts.Backend.Delete(c.Context(), c.channel, c.mid)
 }
 
-func (a *API) eraseMember(c *call) (any, error) {
+func (c *call) checkEveryChannel() error {
 	if !c.key.AllowsEveryChannel() {
-		return nil, Problemf(CodeForbidden, "the API key %q is only for some channels: use one for all", c.key.Name)
+		return Problemf(CodeForbidden, "the API key %q is only for some channels: use one for all", c.key.Name)
+	}
+	return nil
+}
+
+func (a *API) deleteMember(c *call) (any, error) {
+	if !c.key.Allows(auth.Edit, "") {
+		return nil, Problemf(CodeForbidden, "the API key %q must allow both members and edit", c.key.Name)
+	}
+	if err := cmp.Or(c.checkEveryChannel(), c.noBody()); err != nil {
+		return nil, err
+	}
+	c.allowBulk()
+	result, err := a.opts.Backend.DeleteMember(c.Context(), c.member)
+	if err != nil {
+		return nil, err
+	}
+	a.audit(c, "delete member", "deleted", result.Deleted, "more", result.More)
+	return result, nil
+}
+
+func (a *API) eraseMember(c *call) (any, error) {
+	if err := c.checkEveryChannel(); err != nil {
+		return nil, err
 	}
 	result, err := a.opts.Backend.Erase(c.Context(), c.member)
 	if err != nil {

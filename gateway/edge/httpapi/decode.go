@@ -253,8 +253,8 @@ func checkObject(text []byte, t reflect.Type, at string) error {
 }
 
 func fieldNamed(t reflect.Type, name string) (reflect.StructField, bool) {
-	for field := range t.Fields() {
-		if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag == name && field.IsExported() {
+	for _, field := range reflect.VisibleFields(t) {
+		if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag == name && field.IsExported() && !field.Anonymous {
 			return field, true
 		}
 	}

@@ -108,9 +108,11 @@ func TestAuditLog(t *testing.T) {
 func everyRequest() map[string]string {
 	const event = `{"type":"m","channel":"orders:1"}`
 	return map[string]string{
-		`POST /v1/channels/orders:1/publish {"type":"m"}`:                  "publish",
-		`POST /v1/publish {"messages":[` + event + `]}`:                    "publish",
-		`POST /v1/import {"lines":[{"kind":"room","channel":"orders:1"}]}`: "import",
+		`POST /v1/channels/orders:1/publish {"type":"m"}`:                              "publish",
+		`POST /v1/publish {"messages":[` + event + `]}`:                                "publish",
+		`POST /v1/import {"lines":[{"kind":"room","channel":"orders:1"}]}`:             "import",
+		`GET /v1/export?channel=orders:1 `:                                             "export",
+		`POST /v1/memberships {"memberships":[{"channel":"orders:1","member":"ann"}]}`: "members",
 		`GET /v1/channels `:                                                "presence",
 		`GET /v1/channels/orders:1 `:                                       "presence",
 		`GET /v1/channels/orders:1/members `:                               "presence",

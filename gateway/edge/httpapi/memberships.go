@@ -1,7 +1,9 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 
 	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -39,15 +41,20 @@ func (c *call) memberFields() (body postgres.MemberFields, _ error) {
 	if err := c.decodeOptional(&body); err != nil {
 		return body, err
 	}
-	if body.Role != nil {
-		if err := portable.CheckRole(*body.Role); err != nil {
-			return body, badField("/role", "%v", err)
+	return body, checkFields(&body, "")
+}
+
+// checkFields validates the fields of a membership. at is the JSON pointer to them.
+func checkFields(f *postgres.MemberFields, at string) error {
+	if f.Role != nil {
+		if err := portable.CheckRole(*f.Role); err != nil {
+			return badField(at+"/role", "%v", err)
 		}
 	}
-	if len(body.Data) > portable.MaxDataBytes {
-		return body, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), portable.MaxDataBytes)
+	if len(f.Data) > portable.MaxDataBytes {
+		return badField(at+"/data", "data has %d bytes, over the limit of %d", len(f.Data), portable.MaxDataBytes)
 	}
-	return body, nil
+	return nil
 }
 
 func (a *API) addMembership(c *call) (any, error) {
@@ -56,13 +63,69 @@ func (a *API) addMembership(c *call) (any, error) {
 		return nil, err
 	}
 	added, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, body)
-	if added {
-		a.audit(c, "add membership", "member", c.member, "channel", c.channel)
-	}
 	if err == nil {
-		a.auditFields(c, &body)
+		a.auditFields(c, c.membership(), &body, added)
 	}
-	return membershipResult("added", added, partial), err
+	return MembershipSet{Added: added, Partial: partial}, err
+}
+
+func (c *call) membership() postgres.Membership {
+	return postgres.Membership{Channel: c.channel, Member: c.member}
+}
+
+// maxMemberships limits a batch, and maxMembershipsBytes its body.
+const maxMemberships, maxMembershipsBytes = 1000, 4 << 20
+
+// addMemberships sets no membership if one is invalid. One that is refused later does not keep the
+// others from being set.
+func (a *API) addMemberships(c *call) (any, error) {
+	list, err := c.readMemberships()
+	if err != nil {
+		return nil, err
+	}
+	results, err := a.opts.Backend.SetMemberships(c.Context(), list)
+	var first *Problem
+	for i, result := range results {
+		if result.Refusal == nil {
+			a.auditFields(c, list[i].Membership, &list[i].MemberFields, result.Added)
+		} else if first == nil || first.Code == CodeBadRequest && result.Refusal.Code != CodeBadRequest {
+			first = new(*result.Refusal)
+			first.Pointer = fmt.Sprint("/memberships/", i)
+		}
+	}
+	if first != nil {
+		return nil, first
+	}
+	return map[string]any{"results": results}, err
+}
+
+func (c *call) readMemberships() ([]postgres.MemberSetting, error) {
+	var body struct {
+		Memberships []postgres.MemberSetting `json:"memberships"`
+	}
+	c.allowBulk()
+	c.limits.RequestBytes = max(c.limits.RequestBytes, maxMembershipsBytes)
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	if n := len(body.Memberships); n < 1 || n > maxMemberships {
+		return nil, badField("/memberships", "memberships has %d entries: must have 1 to %d", n, maxMemberships)
+	}
+	seen := make(map[postgres.Membership]bool)
+	for i, m := range body.Memberships {
+		at := fmt.Sprint("/memberships/", i)
+		if err := hub.CheckName("member id", m.Member); err != nil {
+			return nil, badField(at+"/member", "%v", err)
+		}
+		if err := cmp.Or(c.checkChannelAt(at+"/channel", m.Channel), checkFields(&m.MemberFields, at)); err != nil {
+			return nil, err
+		}
+		if seen[m.Membership] {
+			return nil, badField(at, "member %q of channel %q is already in the list", m.Member, m.Channel)
+		}
+		seen[m.Membership] = true
+	}
+	return body.Memberships, nil
 }
 
 // updateMembership never adds a member.
@@ -79,18 +142,21 @@ func (a *API) updateMembership(c *call) (any, error) {
 	}
 	exists, partial, err := a.opts.Backend.UpdateMembership(c.Context(), c.channel, c.member, body)
 	if exists {
-		a.auditFields(c, &body)
+		a.auditFields(c, c.membership(), &body, false)
 	}
 	return membershipResult("updated", exists, partial), err
 }
 
-// auditFields logs the fields that change what a member may do.
-func (a *API) auditFields(c *call, f *postgres.MemberFields) {
+// auditFields logs an addition, and the fields that change what a member may do.
+func (a *API) auditFields(c *call, m postgres.Membership, f *postgres.MemberFields, added bool) {
+	if added {
+		a.audit(c, "add membership", "member", m.Member, "channel", m.Channel)
+	}
 	if f.Role != nil {
-		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *f.Role)
+		a.audit(c, "set role", "member", m.Member, "channel", m.Channel, "role", *f.Role)
 	}
 	if f.HidePast != nil {
-		a.audit(c, "set past", "member", c.member, "channel", c.channel, "hidden", *f.HidePast)
+		a.audit(c, "set past", "member", m.Member, "channel", m.Channel, "hidden", *f.HidePast)
 	}
 }
 

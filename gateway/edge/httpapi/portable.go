@@ -10,10 +10,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/rawjson"
 	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/hub"
 )
 
-// bulkTimeout is how long the body of an import, or the response of an export, may take. They are
-// large, and often come from or go to a laptop.
+// bulkTimeout is how long a large body may take to arrive, and then its response. Imports and
+// exports often come from or go to a laptop.
 const bulkTimeout = 2 * time.Minute
 
 // maxStart keeps the numbers of lines exact in JavaScript.
@@ -90,4 +92,24 @@ func (a *API) importLines(c *call) (any, error) {
 		a.audit(c, "import", "rooms", n.Rooms, "memberships", n.Memberships, "messages", n.Messages)
 	}
 	return result, nil
+}
+
+func (a *API) exportLines(c *call) (any, error) {
+	query := c.URL.Query()
+	filter := postgres.ExportFilter{Channel: query.Get("channel"), Member: query.Get("member"), May: c.key.AllowsChannel}
+	for _, name := range []string{"channel", "member"} {
+		// An empty name is a caller's mistake, and must not select everything.
+		if err := hub.CheckName(name, query.Get(name)); err != nil && query.Has(name) {
+			return nil, badParameter(name, "%v", err)
+		}
+	}
+	if err := c.checkChannel(filter.Channel); err != nil && filter.Channel != "" {
+		return nil, err
+	}
+	c.allowBulk()
+	page, err := a.opts.Backend.Export(c.Context(), filter, query.Get("cursor"))
+	if err == nil && query.Get("cursor") == "" {
+		a.audit(c, "export", "channel", filter.Channel, "member", filter.Member)
+	}
+	return page, err
 }

@@ -9,8 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi/apitest"
 	"github.com/starling-realtime/starling/gateway/portable"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 // Import takes the channel "old" as existing, and refuses the channel "bad".
@@ -59,4 +61,19 @@ func TestInvalidImports(t *testing.T) {
 		require.Contains(t, w.Body.String(), want, "%.40s", body)
 		require.Empty(t, b.called)
 	}
+}
+
+func (b *backend) Export(_ context.Context, f postgres.ExportFilter, cursor string) (portable.Page, error) {
+	b.note("export %q of %q at %q", f.Channel, f.Member, cursor)
+	return portable.Page{Lines: []portable.Line{}}, b.err
+}
+
+func (b *backend) DeleteMember(_ context.Context, member string) (httpapi.Erased, error) {
+	b.note("delete member %s", member)
+	return httpapi.Erased{}, b.err
+}
+
+func (b *backend) SetMemberships(_ context.Context, list []postgres.MemberSetting) ([]httpapi.MembershipSet, error) {
+	b.note("set %d memberships, first %v muted: %t", len(list), list[0].Membership, list[0].Muted != nil)
+	return make([]httpapi.MembershipSet, len(list)), b.err
 }

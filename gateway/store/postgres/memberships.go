@@ -70,26 +70,34 @@ func columnsOf(list []Membership) (channels, members []string) {
 // SetMember adds a membership if necessary, sets its fields, and reports whether it is new. The
 // error can be [ErrTooManyMemberships].
 func (db *DB) SetMember(ctx context.Context, m Membership, f MemberFields) (added bool, err error) {
+	return db.change(ctx, m.Channel, setting(m, f))
+}
+
+func setting(m Membership, f MemberFields) changeRequest {
 	if f.Role == nil && f.Data == nil && f.Muted == nil && !f.CaughtUp {
 		// A gateway that does not own the tables may have been granted only this function.
-		return db.decide(ctx, `SELECT starling.add_member($1, $2)`, m.Channel, m.Member)
+		return decision(`SELECT starling.add_member($1, $2)`, m.Channel, m.Member)
 	}
 	// The subquery sees the table as it was before the call.
 	const set = `SELECT changed AND NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = $2)
 		FROM starling.set_member($1, $2, $3, nullif($4::text, ''), $5, $6) changed`
-	return db.decide(ctx, set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
+	return decision(set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
 }
 
 // UpdateMember sets the fields of a membership, except CaughtUp, and reports whether it exists. It
 // never adds one.
 func (db *DB) UpdateMember(ctx context.Context, m Membership, f MemberFields) (exists bool, err error) {
 	const update = `SELECT starling.update_member($1, $2, $3, nullif($4::text, ''), $5) IS NOT NULL`
-	return db.decide(ctx, update, m.Channel, m.Member, f.Role, string(f.Data), f.Muted)
+	return db.change(ctx, m.Channel, decision(update, m.Channel, m.Member, f.Role, string(f.Data), f.Muted))
 }
 
 // RemoveMember removes a membership, and reports whether it existed.
 func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
-	return db.decide(ctx, `SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)
+	return db.change(ctx, m.Channel, removing(m))
+}
+
+func removing(m Membership) changeRequest {
+	return decision(`SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)
 }
 
 // A change fails after changeTimeout. While other changes succeed, it may wait in the queue for
@@ -117,6 +125,16 @@ func (r *changeRequest) membership() []any {
 	return r.args[:2]
 }
 
+// lock returns the statement that takes the [membershipLock].
+func (r *changeRequest) lock() statement {
+	return statement{sql: `SELECT pg_advisory_xact_lock(` + membershipLock + `)`, args: r.membership()}
+}
+
+// readOutcome returns the statement that fills o, if the change has an outcome.
+func (r *changeRequest) readOutcome(o *Change) statement {
+	return statement{sql: outcomeSQL, args: r.membership(), into: []any{&o.Channel, &o.Member, &o.Role, &o.At, &o.Added}}
+}
+
 // An attempt is what the database has answered to a change.
 type attempt struct {
 	changed, isLocked bool
@@ -134,9 +152,9 @@ func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...a
 	return db.change(ctx, owner, changeRequest{sql: sql, args: args})
 }
 
-// decide makes a change whose outcome is passed to [DB.OnOutcome].
-func (db *DB) decide(ctx context.Context, sql, channel, member string, more ...any) (changed bool, err error) {
-	return db.change(ctx, channel, changeRequest{sql: sql, args: append([]any{channel, member}, more...), decides: true})
+// decision returns a change whose outcome is passed to [DB.OnOutcome].
+func decision(sql, channel, member string, more ...any) changeRequest {
+	return changeRequest{sql: sql, args: append([]any{channel, member}, more...), decides: true}
 }
 
 // change holds no connection while a backend's transaction has locked the membership, so that other
@@ -171,21 +189,17 @@ const membershipLock = `hashtextextended($1 COLLATE "C", hashtextextended($2 COL
 // while the caller still waits. If COMMIT itself hangs, the next change waits for this
 // transaction's [membershipLock].
 func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, error) {
-	const (
-		impatient = `SELECT set_config('lock_timeout', '10ms', true)`
-		lock      = `SELECT pg_advisory_xact_lock(` + membershipLock + `)`
-	)
+	const impatient = `SELECT set_config('lock_timeout', '10ms', true)`
 	var result attempt
 	request := list[0]
 	change := []statement{{sql: request.sql, args: request.args, into: []any{&result.changed}}, {sql: awaitStandby}}
 	var o Change
 	if request.decides {
-		into := []any{&o.Channel, &o.Member, &o.Role, &o.At, &o.Added}
-		change = append(change, statement{sql: outcomeSQL, args: request.membership(), into: into})
+		change = append(change, request.readOutcome(&o))
 	}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
 		defer c.rollBack(ctx)
-		locking := []statement{{sql: impatient}, {sql: lock, args: request.membership()}}
+		locking := []statement{{sql: impatient}, request.lock()}
 		err := c.begin(ctx, slices.Concat(locking, request.first, change)...)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		if ok && answer.Code == "54000" { // program_limit_exceeded

@@ -50,10 +50,27 @@ func (db *DB) AwaitOutboxIn(ctx context.Context, channel string) error {
 	return db.awaitOutbox(ctx, db.lookups.outboxChannels, channel)
 }
 
+// AwaitWholeOutbox is like [DB.AwaitOutbox], but waits for all rows.
+func (db *DB) AwaitWholeOutbox(ctx context.Context) error {
+	const all = `SELECT coalesce(min(id), 0), coalesce(max(id), 0) FROM starling.outbox`
+	return db.awaitRows(ctx, func() ([]idRange, error) {
+		var ids idRange
+		err := db.upkeep.use(ctx, "waiting for the outbox", func(c *conn) error {
+			return c.readCommitted(ctx, statement{sql: all, into: []any{&ids.first, &ids.last}})
+		})
+		return []idRange{ids}, err
+	})
+}
+
 func (db *DB) awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], name string) error {
+	return db.awaitRows(ctx, func() ([]idRange, error) { return lookUp(ctx, search, name, []string{name}) })
+}
+
+// awaitRows waits until the rows of the one range that find returns at first are gone.
+func (db *DB) awaitRows(ctx context.Context, find func() ([]idRange, error)) error {
 	const pause = 100 * time.Millisecond
 	for last := int64(math.MaxInt64); ; sleep.For(ctx, pause) {
-		found, err := lookUp(ctx, search, name, []string{name})
+		found, err := find()
 		if err != nil {
 			return err
 		}
