@@ -65,11 +65,12 @@ func (c *Client) Upload(ctx context.Context, upload Upload) (File, error) {
 	return file, err
 }
 
-// Download replaces the content of to with a room's file. For one that does not exist, the error
-// has the status 404.
-func (c *Client) Download(ctx context.Context, channel, id string, to *os.File) (File, error) {
+// Download replaces the content of to with a room's file. For one that does not exist, or that the
+// message mid does not give to its readers, the error has the status 404.
+func (c *Client) Download(ctx context.Context, channel, id, mid string, to *os.File) (File, error) {
 	var file signed
-	if err := c.Do(ctx, http.MethodGet, filesPath(channel)+"/"+url.PathEscape(id), nil, &file); err != nil {
+	path := filesPath(channel) + "/" + url.PathEscape(id) + "?mid=" + url.QueryEscape(mid)
+	if err := c.Do(ctx, http.MethodGet, path, nil, &file); err != nil {
 		return File{}, err
 	}
 	return file.File, c.repeat(ctx, transferTimeout, func(ctx context.Context) error {

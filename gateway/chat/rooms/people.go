@@ -10,8 +10,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// deleteTime is about how long [Rooms.RemoveAll] and [Rooms.DeleteRest] work.
-const deleteTime = 5 * time.Second
+// removeTime is about how long [Rooms.RemoveAll] works, and deleteTime limits each step of
+// [Rooms.DeleteRest].
+const removeTime, deleteTime = 2 * time.Second, 5 * time.Second
 
 // RemoveAll ends a member's memberships, and waits until that applies on all gateways. more is set
 // if it has to be called again. r may be nil.
@@ -24,7 +25,7 @@ func (r *Rooms) RemoveAll(ctx context.Context, member string) (more bool, _ *pro
 		return false, refusal
 	}
 	var changes []postgres.Change
-	until := time.Now().Add(deleteTime)
+	until := time.Now().Add(removeTime)
 	for some := range slices.Chunk(rooms, postgres.MaxTogether) {
 		list := make([]postgres.Membership, len(some))
 		for i, room := range some {

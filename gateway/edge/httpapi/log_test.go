@@ -141,7 +141,7 @@ func TestFailedRequests(t *testing.T) {
 		words := strings.SplitN(request, " ", 3)
 		b := &backend{err: httpapi.Problemf(httpapi.CodeUnavailable, "later")}
 		api, own, _ := logging(b, 10)
-		require.Equal(t, http.StatusBadRequest, ask(api, words[0], words[1]+"?x=1", strings.NewReader(words[2])), request)
+		require.Equal(t, http.StatusBadRequest, ask(api, words[0], strings.Split(words[1], "?")[0]+"?x=1", strings.NewReader(words[2])), request)
 		for _, name := range []string{"ann", "orders:1"} {
 			if path := strings.Replace(words[1], "/"+name, "/%00", 1); path != words[1] {
 				require.Equal(t, http.StatusBadRequest, ask(api, words[0], path, strings.NewReader(words[2])), path)

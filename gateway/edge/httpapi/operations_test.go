@@ -218,7 +218,7 @@ func TestMalformedRequests(t *testing.T) {
 		{"POST", "/v1/memberships", `{"memberships":[]}`, 400, "bad_request", "/memberships", "must have 1 to 1000"},
 		{"POST", "/v1/memberships", `{"memberships":[{"channel":"r"}]}`, 400, "bad_request", "/memberships/0/member", "empty"},
 		{"POST", "/v1/memberships", `{"memberships":[{"rol":"x"}]}`, 400, "bad_request", "/memberships/0", `unknown field "rol"`},
-		{"POST", "/v1/memberships", `{"memberships":[{"muted":1}]}`, 400, "bad_request", "/memberships", "type: muted must be bool"},
+		{"POST", "/v1/memberships", `{"memberships":[{"muted":1}]}`, 400, "bad_request", "/memberships", "muted must be bool"},
 		{
 			"POST", "/v1/memberships", `{"memberships":[{"channel":"r","member":"a"},{"channel":"r","member":"a"}]}`,
 			400, "bad_request", "/memberships/1", "already in the list",
