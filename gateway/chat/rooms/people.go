@@ -10,15 +10,21 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// removeTime is about how long [Rooms.RemoveAll] works, and deleteTime limits each step of
-// [Rooms.DeleteRest].
+// removeTime is about how long [Rooms.RemoveAll] removes memberships. deleteTime limits each other
+// step.
 const removeTime, deleteTime = 2 * time.Second, 5 * time.Second
 
-// RemoveAll ends a member's memberships, and waits until that applies on all gateways. more is set
-// if it has to be called again. r may be nil.
+// RemoveAll ends a member's memberships, and waits until that applies on all gateways. No import
+// adds anything of the member afterwards. more is set if it has to be called again. r may be nil.
 func (r *Rooms) RemoveAll(ctx context.Context, member string) (more bool, _ *protocol.Error) {
 	if r == nil {
 		return false, nil
+	}
+	err := sleep.AtMost(ctx, deleteTime, func(ctx context.Context) error {
+		return r.opts.DB.NoteDeletedMember(ctx, member)
+	})
+	if r.failed("change", err) {
+		return false, unavailable("the member cannot be deleted")
 	}
 	rooms, refusal := r.Of(ctx, member)
 	if refusal != nil {

@@ -82,7 +82,7 @@ type Backend interface {
 	Erase(ctx context.Context, memberID string) (Erased, error)
 	// EraseChannel deletes all messages of a channel.
 	EraseChannel(ctx context.Context, channel string) (Erased, error)
-	// Import stores lines that have passed [portable.Line.Check]. It may keep and change them.
+	// Import stores lines that have passed [portable.Line.Check], and skips those without a kind.
 	Import(ctx context.Context, lines *portable.Import) (portable.Result, error)
 	// Export returns a page of an export.
 	Export(ctx context.Context, q postgres.ExportFilter, cursor string) (portable.Page, error)

@@ -62,30 +62,24 @@ func (a *API) importLines(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	request.Lines = make([]portable.Line, 0, len(texts))
-	indexes, refused := make([]int, 0, len(texts)), []portable.Refusal{}
+	request.Lines = make([]portable.Line, len(texts))
+	refused := []portable.Refusal{}
 	for i, text := range texts {
 		line, err := portable.Parse(text)
-		if err != nil {
+		if err != nil { // an empty line holds its place, which orders equal times
 			refused = append(refused, portable.Refusal{Index: i, Detail: err.Error()})
 			continue
 		}
 		if err := c.checkChannel(line.Channel); err != nil {
 			return nil, err
 		}
-		request.Lines, indexes = append(request.Lines, line), append(indexes, i)
+		request.Lines[i] = line
 	}
-	stored, err := a.opts.Backend.Import(c.Context(), &request)
+	result, err := a.opts.Backend.Import(c.Context(), &request)
 	if err != nil {
 		return nil, err
 	}
-	result := portable.Result{Imported: stored.Imported, Existing: make([]int, len(stored.Existing)), Refused: refused}
-	for i, n := range stored.Existing {
-		result.Existing[i] = indexes[n]
-	}
-	for _, r := range stored.Refused {
-		result.Refused = append(result.Refused, portable.Refusal{Index: indexes[r.Index], Detail: r.Detail})
-	}
+	result.Existing, result.Refused = append([]int{}, result.Existing...), append(refused, result.Refused...)
 	slices.Sort(result.Existing)
 	slices.SortFunc(result.Refused, func(a, b portable.Refusal) int { return cmp.Compare(a.Index, b.Index) })
 	if n := result.Imported; !request.DryRun && n != (portable.Counts{}) {

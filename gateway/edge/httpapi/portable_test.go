@@ -20,6 +20,7 @@ func (b *backend) Import(_ context.Context, request *portable.Import) (result po
 	b.note("import %d lines after %d, dry: %t", len(request.Lines), request.Start, request.DryRun)
 	for i, line := range request.Lines {
 		switch line.Channel {
+		case "":
 		case "old":
 			result.Existing = append(result.Existing, i)
 		case "bad":
@@ -40,7 +41,7 @@ func TestImportReportsLinesByTheirIndexInTheRequest(t *testing.T) {
 	require.JSONEq(t, `{"imported":{"rooms":1,"memberships":0,"messages":0},"existing":[3],"refused":[
 		{"index":0,"detail":"line is 1: must be a JSON object"},{"index":1,"detail":"not kept"},
 		{"index":2,"detail":"kind is \"rooom\": must be \"room\", \"membership\" or \"message\""}]}`, w.Body.String())
-	require.Equal(t, "import 3 lines after 7, dry: true", b.called)
+	require.Equal(t, "import 5 lines after 7, dry: true", b.called)
 	require.NoError(t, apitest.Check(r, nil, w.Code, w.Header(), w.Body.Bytes()))
 }
 

@@ -109,7 +109,7 @@ func (db *DB) ExportRooms(ctx context.Context, f ExportFilter, from Bookmark) (_
 func exportMembersSQL(from string) string {
 	return `SELECT r.at, r.boot, coalesce(r.number, 0), coalesce(last.mid, r.mid, ''), s.role, s.data, ` + stateColumns + `,
 		s.channel, s.member, s.since, s.hidden_until,
-		greatest(s.caught_up, CASE WHEN last.mid IS NULL OR @member <> '' THEN r.at END), ARRAY(
+		greatest(` + caughtUp + `, CASE WHEN last.mid IS NULL OR @member <> '' THEN r.at END), ARRAY(
 			SELECT x.mid FROM (SELECT s.member, s.channel, s.since, false AS muted) s, ` + mayBeUnread + `
 			WHERE x.about = '' OR NOT ` + isReadInThread + ` LIMIT @mentions)
 	FROM (SELECT * FROM starling.memberships s WHERE ` + from + ` LIMIT @limit) s
