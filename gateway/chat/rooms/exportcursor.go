@@ -1,7 +1,6 @@
 package rooms
 
 import (
-	"bytes"
 	"context"
 	"crypto/aes"
 	"crypto/cipher"
@@ -9,11 +8,12 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 
+	"github.com/starling-realtime/starling/gateway/base/codec"
 	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // An exportCursor says where a page of an export begins.
@@ -48,9 +48,11 @@ func (r *Rooms) newSeal(ctx context.Context, f postgres.ExportFilter) (seal, err
 }
 
 func (s seal) close(c exportCursor) string {
-	const step = 256           // hides the length of a name
-	text, _ := json.Marshal(c) // cannot fail
-	text = append(text, bytes.Repeat([]byte(" "), step-len(text)%step)...)
+	const size = 2*hub.MaxNameBytes + 64 // hides the length of a name
+	b := &c.Bookmark
+	text := codec.AppendText(codec.AppendText(codec.AppendText(nil, string(c.Kind)), b.Channel), b.Member)
+	text = codec.AppendUvarints(text, uint64(b.At), uint64(b.Boot), b.Number)
+	text = append(text, make([]byte, max(0, size-len(text)))...)
 	return base64.RawURLEncoding.EncodeToString(s.aead.Seal(nil, nil, text, nil))
 }
 
@@ -63,8 +65,8 @@ func (s seal) open(cursor string) (c exportCursor, ok bool) {
 	if err == nil {
 		text, err = s.aead.Open(nil, nil, text, nil)
 	}
-	if err == nil {
-		err = json.Unmarshal(text, &c)
-	}
+	r := codec.NewReader(text)
+	c.Kind, c.Bookmark.Channel, c.Bookmark.Member = portable.Kind(r.Text()), r.Text(), r.Text()
+	c.Bookmark.At, c.Bookmark.Boot, c.Bookmark.Number = int64(r.Uvarint()), hub.Boot(r.Uvarint()), r.Uvarint()
 	return c, err == nil
 }
