@@ -60,7 +60,7 @@ func TestPagesUseOnlyRealFlags(t *testing.T) {
 	root, checked := newRoot(streams{}), 0
 	code := regexp.MustCompile("(?s)\n```sh[^\n]*\n(.*?)\n```|`(starling [^`\n]+)`")
 	line := regexp.MustCompile(
-		`(?m)(?:^|[ (])(kubectl )?(?:bin/)?starling ((?:init|health|gateway|up|status|admin-token|bench|version)\b[^|&;#>\n]*)`)
+		`(?m)(?:^|[ (])(kubectl )?(?:bin/)?starling ((?:init|health|gateway|up|status|admin-token|import|export|bench|version)\b[^|&;#>\n]*)`)
 	for _, page := range pages {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)

@@ -54,11 +54,19 @@ type unavailable string //nolint:errname // it reads better where it is returned
 // Error implements [error].
 func (u unavailable) Error() string { return string(u) }
 
+// postponed says why a file can't be brought along now. Its message waits for the next import,
+// because that could not add the file.
+type postponed string //nolint:errname // see unavailable
+
+// Error implements [error].
+func (p postponed) Error() string { return string(p) }
+
 // fileCounts says what has become of a message's files.
 type fileCounts struct {
 	brought, notDownloaded int
 	// omitted has the cause for each other file that is left out.
-	omitted []string
+	omitted     []string
+	isPostponed bool
 }
 
 // hasAttachments reports whether a message lists a file that has to be brought along.
@@ -182,14 +190,15 @@ func (f *files) list(ctx context.Context, it *item, file []byte, a attachment, b
 // try notes in the item why a file is unavailable.
 func (f *files) try(ctx context.Context, it *item, a attachment, bring bringer) (file stored, ok bool, err error) {
 	file, err = bring(ctx, a)
-	why, isUnavailable := errors.AsType[unavailable](err)
-	if !isUnavailable {
+	_, isUnavailable := errors.AsType[unavailable](err)
+	_, isPostponed := errors.AsType[postponed](err)
+	if !isUnavailable && !isPostponed {
 		return file, err == nil, err
 	}
-	if detail := fmt.Sprintf("file %.80q: %s", a.name, why); f.mayOmit {
+	if detail := fmt.Sprintf("file %.80q: %v", a.name, err); isUnavailable && f.mayOmit {
 		it.omitted = append(it.omitted, detail)
 	} else {
-		it.refusal = cmp.Or(it.refusal, detail)
+		it.refusal, it.isPostponed = cmp.Or(it.refusal, detail), it.isPostponed || isPostponed
 	}
 	return file, false, nil
 }

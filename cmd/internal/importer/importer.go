@@ -2,8 +2,8 @@
 // of it, and only then sends it to a gateway.
 //
 // Files: input.go and text.go read the input, spool.go holds it, ledger.go and references.go compare
-// its ids, check.go asks the gateway what it would refuse, batches.go makes the requests, files.go
-// and transfer.go bring files along, and report.go and progress.go print.
+// its ids, check.go asks the gateway what it would refuse, batches.go makes the requests, files.go,
+// transfer.go and download.go bring files along, and report.go and progress.go print.
 package importer
 
 import (
@@ -85,6 +85,9 @@ func Run(ctx context.Context, input *Input, opts Options) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("the import is incomplete, repeat the command to continue: %w", cause(ctx, err))
+	case j.report.postponed > 0:
+		return fmt.Errorf("the import is incomplete, because downloads failed for %s: repeat the command. "+
+			"To give up on their files, leave out --download", count(j.report.postponed, "messages"))
 	case j.report.wrong.total > 0 && !j.SkipWrong:
 		return fmt.Errorf("the import is incomplete, because %s failed after the check: "+
 			"repeat the command, or add --skip-wrong", count(j.report.wrong.total, "lines"))

@@ -23,10 +23,12 @@ const maxCauses, maxExamples, maxExampleBytes = 20, 5, 600
 
 // A report says what has become of the lines. Its methods that count are safe for concurrent use.
 type report struct {
-	mu             sync.Mutex
-	imported       portable.Counts
-	files          int
-	existing       int
+	mu       sync.Mutex
+	imported portable.Counts
+	files    int
+	existing int
+	// postponed counts the wrong lines that may work next time.
+	postponed      int
 	leftOut        map[string]int
 	wrong, omitted problems
 	// These count the ids that name no message of the input.
@@ -61,6 +63,9 @@ func (r *report) add(b batch, isLast bool) {
 			r.existing++
 		case it.refusal != "":
 			r.wrong.add(causeOf(it.refusal), &it.entry, it.refusal)
+			if it.isPostponed {
+				r.postponed++
+			}
 		case !isLast:
 		case it.kind == portable.Room:
 			r.imported.Rooms++

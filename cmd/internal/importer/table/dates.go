@@ -41,6 +41,7 @@ var (
 		`(?:(?:T|,? +)(\d\d?):(\d\d)(?::(\d\d)([.,]\d+)?)?[ \x{a0}\x{202f}]*([AP]M)?` +
 		` *(Z|UTC|GMT)? *(?:([-+]\d\d)(?::?(\d\d))?)?)?$`)
 	unixTime = regexp.MustCompile(`^(\d{9,13})(?:[.,](\d+))?$`)
+	named    = regexp.MustCompile(`^(?:\d\d?[- ]\pL+[- ]|\pL+ \d\d?, )\d{4}`)
 
 	errFormat = errors.New("must be a date and time such as 2024-03-04 09:30:00+01")
 )
@@ -55,7 +56,7 @@ func (d Dates) parse(value string) (time.Time, error) {
 	if m := unixTime.FindStringSubmatch(value); m != nil {
 		return d.sinceEpoch(m[1], m[2])
 	}
-	m := written.FindStringSubmatch(value)
+	m := written.FindStringSubmatch(withoutMonthName(value))
 	if m == nil {
 		return time.Time{}, errFormat
 	}
@@ -78,6 +79,17 @@ func (d Dates) parse(value string) (time.Time, error) {
 		return t.UTC(), nil
 	}
 	return d.inZone(t.UTC())
+}
+
+// withoutMonthName turns a date such as 4 Mar 2024 into numbers.
+func withoutMonthName(value string) string {
+	date := named.FindString(value)
+	for _, layout := range [...]string{"2 Jan 2006", "2-Jan-2006", "2 January 2006", "Jan 2, 2006", "January 2, 2006"} {
+		if t, err := time.Parse(layout, date); err == nil {
+			return t.Format(time.DateOnly) + value[len(date):]
+		}
+	}
+	return value
 }
 
 func (d Dates) sinceEpoch(whole, fraction string) (time.Time, error) {

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+const importPage = "../../docs/import.md"
+
+func TestImportPage(t *testing.T) {
+	page, err := os.ReadFile(importPage)
+	require.NoError(t, err)
+	table := strings.NewReplacer("| default | |\n|---|", "| |\n|", " `false` |", "", "|  |", "|").
+		Replace(flagTable(newImport(streams{})))
+	want := fill(t, string(page), "import flags", table)
+	if *update {
+		require.NoError(t, os.WriteFile(importPage, []byte(want), 0o600))
+		return
+	}
+	require.Equal(t, want, string(page), "out of date: go test ./cmd/starling -run TestImportPage -update")
+}
+
+// enterNewChat goes to a new folder, in which `starling init` has set up a running gateway.
+func enterNewChat(t *testing.T) *postgrestest.Server {
+	t.Helper()
+	db, folder := postgrestest.Start(t), t.TempDir()
+	t.Chdir(folder)
+	succeed(t, "init", "--database", db.URL())
+	node := gatewaytest.NewNode(t, "gw", program(t),
+		"--file="+filepath.Join(folder, "cluster.yaml"), "--secrets="+filepath.Join(folder, ".env"))
+	gatewaytest.Launch(node)
+	gatewaytest.AwaitConnected(t, node)
+	t.Setenv("STARLING_URL", "http://"+node.Address())
+	t.Setenv("STARLING_KEY", "")
+	return db
+}
+
+func succeed(t *testing.T, args ...string) string {
+	t.Helper()
+	code, out, errs := call(t, args...)
+	require.Equal(t, exitOK, code, out+errs)
+	return out
+}
+
+func TestTheManualsChatSurvivesAnExportAndAnImport(t *testing.T) {
+	page, err := os.ReadFile(importPage)
+	require.NoError(t, err)
+	block := func(language string) string {
+		return regexp.MustCompile("(?s)```" + language + "\n(.*?)\n```").FindStringSubmatch(string(page))[1]
+	}
+	enterNewChat(t)
+	require.NoError(t, os.Mkdir("photos", 0o700))
+	for name, content := range map[string]string{
+		"photos/17.jpg": "a sofa",
+		"old.jsonl": block("text") + "\n" +
+			`{"kind":"message","channel":"chat:9","id":"m43","at":"2024-03-05T00:00:00Z","from":"u2","payload":` + block("json") + "}",
+		"sheet.csv": "Our chat\r\nID;Channel;From;At;Text;About\r\nm44;chat:9;u1;06.03.2024 09:30;Gr\xfc\xdfe;m41\r\n",
+	} {
+		require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
+	}
+	require.Equal(t, "Imported 1 room, 1 membership, 3 messages and 1 file.\n", succeed(t, "import", "old.jsonl"))
+	succeed(t, "import", "sheet.csv", "--encoding=windows-1252", "--dates=dmy", "--timezone=Europe/Berlin")
+
+	exported := func() (folder, lines string) {
+		folder = filepath.Join(t.TempDir(), "export")
+		succeed(t, "export", folder)
+		text, err := os.ReadFile(filepath.Join(folder, "chat.jsonl"))
+		require.NoError(t, err)
+		file := regexp.MustCompile(`files/\w+`).FindString(string(text))
+		content, err := os.ReadFile(filepath.Join(folder, file))
+		require.NoError(t, err)
+		return folder, strings.Replace(string(text), file, string(content), 1)
+	}
+	folder, before := exported()
+	for _, want := range []string{`"2024-03-06T08:30:00Z"`, "Grüße", `"path":"a sofa"`} {
+		require.Contains(t, before, want)
+	}
+	require.Contains(t, succeed(t, "import", folder), "0 messages and 0 files")
+
+	enterNewChat(t)
+	require.Equal(t, "Imported 1 room, 1 membership, 4 messages and 1 file.\n", succeed(t, "import", folder))
+	_, after := exported()
+	require.Equal(t, before, after)
+}
+
+func TestImportOfAVendorsExport(t *testing.T) {
+	db := enterNewChat(t)
+	require.NoError(t, os.MkdirAll("slack/general", 0o700))
+	for name, content := range map[string]string{
+		"ids.json":            `{"users": {"U1": "ann"}, "rooms": {"C1": "chat:9"}}`,
+		"slack/users.json":    `[{"id": "U1", "name": "ann"}]`,
+		"slack/channels.json": `[{"id": "C1", "name": "general", "created": 1709000000, "members": ["U1"]}]`,
+		"slack/general/2024-03-04.json": `[{"type": "message", "user": "U1", "ts": "1709544600.000100", "text": "hi"},
+			{"type": "message", "subtype": "channel_join", "user": "U1", "ts": "1709544500.000100", "text": "joined"}]`,
+	} {
+		require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
+	}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"slack", exitError, "add --from slack"},
+		{"slack/general/2024-03-04.json", exitError, "add --from slack"},
+		{"slack --from teams", exitUsage, "must be slack, sendbird or stream"},
+		{"slack --ids ids.json", exitUsage, "must be used with --from"},
+		{"ids.json --timezone Berlin", exitUsage, "such as UTC or Europe/Berlin"},
+		{"gone.csv", exitError, "not found: gone.csv"},
+	} {
+		code, _, errs := call(t, append([]string{"import"}, strings.Fields(c.args)...)...)
+		require.Equal(t, c.code, code, errs)
+		require.Contains(t, errs, c.want)
+	}
+	out := succeed(t, "import", "--from", "slack", "slack", "--ids", "ids.json")
+	require.Regexp(t, "^Imported 1 room, 1 membership, 1 message and 0 files.\nLeft out:\n  .*join.*: 1\n$", out)
+	require.Equal(t, []string{"chat:9 ann"}, db.SQL("SELECT channel || ' ' || member FROM starling.memberships"))
+
+	t.Setenv("STARLING_KEY", strings.Repeat("x", 32))
+	_, _, errs := call(t, "import", "--from", "slack", "slack")
+	require.Contains(t, errs, "nothing was imported: STARLING_KEY: ")
+}
