@@ -149,7 +149,7 @@ func (w *world) content(m shown, id string) string {
 	file, err := os.Create(filepath.Join(w.t.TempDir(), "file"))
 	require.NoError(w.t, err)
 	defer file.Close()
-	_, err = w.client.Download(w.t.Context(), "chat:1", id, file)
+	_, err = w.client.Download(w.t.Context(), "chat:1", id, m.MID, file)
 	require.NoError(w.t, err)
 	content, err := os.ReadFile(file.Name())
 	require.NoError(w.t, err)

@@ -1,15 +1,14 @@
 // Package importer is `starling import`. It reads its input once, into a temporary file, checks all
 // of it, and only then sends it to a gateway.
 //
-// Files: input.go and text.go read the input, spool.go holds it, ledger.go and references.go compare
-// its ids, check.go asks the gateway what it would refuse, batches.go makes the requests, files.go,
-// transfer.go and download.go bring files along, and report.go and progress.go print.
+// Files: input.go, text.go and read.go read the input, spool.go holds it, ledger.go and
+// references.go compare its ids, check.go asks the gateway what it would refuse, batches.go makes
+// the requests, files.go, transfer.go and download.go bring files along, and report.go and
+// progress.go print.
 package importer
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,9 +18,6 @@ import (
 	"github.com/starling-realtime/starling/cmd/internal/apiclient"
 	"github.com/starling-realtime/starling/gateway/portable"
 )
-
-// maxLineBytes leaves room for the rest of a request.
-const maxLineBytes = portable.MaxBytes - 1<<10
 
 // Options configure [Run].
 type Options struct {
@@ -125,66 +121,6 @@ func (j *job) check(ctx context.Context, input *Input) error {
 		return err
 	}
 	return j.checkAtGateway(ctx, &rooms)
-}
-
-// read copies the valid lines to the spool, and shows each to note.
-func (j *job) read(ctx context.Context, input *Input, note func(*entry, *portable.Line) error) error {
-	j.progress.begin("Reading", 0)
-	var e entry
-	var lines lineEncoder
-	for r, err := range input.records {
-		if err != nil || ctx.Err() != nil {
-			return errors.Join(err, ctx.Err())
-		}
-		if r.LeftOut != "" {
-			j.report.leaveOut(r.LeftOut, 1)
-			continue
-		}
-		j.progress.advance(1)
-		if r.Err == nil && r.text == nil {
-			r.text, r.Err = lines.encodeValid(&r.Line)
-		}
-		e.kind, e.where, e.line = r.Line.Kind, r.Where, r.text
-		if r.Err != nil {
-			j.report.refuse(&e, r.Err.Error())
-		} else {
-			e.channel, e.hasFiles = r.Line.Channel, hasAttachments(&r.Line)
-			if err := errors.Join(note(&e, &r.Line), j.spool.add(&e)); err != nil {
-				return err
-			}
-		}
-		e.position++
-		if e.kind != portable.Membership {
-			e.number++
-		}
-	}
-	if e.position == 0 {
-		return errors.New("the input has no rooms, memberships or messages")
-	}
-	return j.spool.finish()
-}
-
-// A lineEncoder turns lines into JSON, which is valid until its next use.
-type lineEncoder struct{ buffer bytes.Buffer }
-
-func (l *lineEncoder) encodeValid(line *portable.Line) ([]byte, error) {
-	if err := line.Check(); err != nil {
-		return nil, err
-	}
-	return l.encode(line)
-}
-
-func (l *lineEncoder) encode(value any) ([]byte, error) {
-	l.buffer.Reset()
-	encoder := json.NewEncoder(&l.buffer)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(value); err != nil {
-		return nil, err
-	}
-	if l.buffer.Len() > maxLineBytes {
-		return nil, errLongLine
-	}
-	return bytes.TrimSpace(l.buffer.Bytes()), nil
 }
 
 // write sends the memberships last, because their read positions need the messages.

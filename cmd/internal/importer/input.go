@@ -36,8 +36,7 @@ type Format struct {
 	Dates    table.Dates
 }
 
-// A record can have the JSON of its line, which has then been checked. That is valid until the
-// next record.
+// A record from a reader has either a line, or the JSON of one: see [complete].
 type record struct {
 	source.Record
 	text []byte

@@ -17,6 +17,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/portable"
 )
 
+func completed(r record) record {
+	records := []record{r}
+	complete(records)
+	return records[0]
+}
+
 // firstOf returns the first payload on standard input, or the first error.
 func firstOf(t *testing.T, text string, format Format) string {
 	t.Helper()
@@ -24,7 +30,7 @@ func firstOf(t *testing.T, text string, format Format) string {
 	require.NoError(t, err)
 	defer input.Close()
 	for r, err := range input.records {
-		if err == nil {
+		if r = completed(r); err == nil {
 			err = r.Err
 		}
 		if err != nil {
@@ -86,7 +92,7 @@ func FuzzText(f *testing.F) {
 	f.Add("\xff\xfei\x00d\x00")
 	f.Fuzz(func(t *testing.T, text string) {
 		for r, err := range readText(strings.NewReader(text), "-", Format{}) {
-			if err != nil || r.Err != nil || r.text == nil || !hasAttachments(&r.Line) {
+			if r = completed(r); err != nil || r.Err != nil || !hasAttachments(&r.Line) {
 				continue
 			}
 			it, f := item{entry: entry{line: r.text}}, files{mayOmit: true}

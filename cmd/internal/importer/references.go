@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -91,7 +90,6 @@ func (j *job) refuseTwins(ctx context.Context, t *twins) error {
 // would show them. It asks by a dry run, which needs no other permission.
 func (j *job) refuseOrphans(ctx context.Context, orphans batch) error {
 	type name struct{ channel, id string }
-	var lines lineEncoder
 	var parents batch
 	indexes, names, isReply := map[name]int{}, make([]name, len(orphans)), make([]bool, len(orphans))
 	for i, orphan := range orphans {
@@ -103,14 +101,14 @@ func (j *job) refuseOrphans(ctx context.Context, orphans batch) error {
 		if _, isAsked := indexes[names[i]]; isAsked {
 			continue
 		}
-		parent, err := lines.encode(portable.Line{
+		parent, err := encodeLine(&portable.Line{
 			Kind: portable.Message, Channel: line.Channel, ID: line.About, At: line.At, Deleted: true,
 		})
 		if err != nil {
 			return err
 		}
 		indexes[names[i]] = len(parents)
-		parents = append(parents, item{entry: entry{number: len(parents), line: bytes.Clone(parent)}})
+		parents = append(parents, item{entry: entry{number: len(parents), line: parent}})
 	}
 	if err := j.send(ctx, parents, true); err != nil {
 		return err

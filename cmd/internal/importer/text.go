@@ -16,7 +16,6 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/starling-realtime/starling/cmd/internal/importer/table"
-	"github.com/starling-realtime/starling/gateway/portable"
 )
 
 // headBytes is how much of a text decides what it is.
@@ -83,12 +82,11 @@ func jsonLines(text io.Reader) iter.Seq2[record, error] {
 		number := 1
 		for ; lines.Scan(); number++ {
 			// Files that were joined have further marks.
-			r := record{text: bytes.TrimSpace(bytes.TrimPrefix(lines.Bytes(), []byte(byteOrderMark)))}
+			r := record{text: bytes.Clone(bytes.TrimSpace(bytes.TrimPrefix(lines.Bytes(), []byte(byteOrderMark))))}
 			if len(r.text) == 0 {
 				continue
 			}
 			r.Where = "line " + strconv.Itoa(number)
-			r.Line, r.Err = portable.Parse(r.text)
 			if !yield(r, nil) {
 				return
 			}
