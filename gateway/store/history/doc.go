@@ -44,6 +44,7 @@
 //   - table.go merges rows with the tail.
 //     rows.go reads single rows, and barrier.go waits for the other gateways.
 //   - staleness.go says when the memory may lack rows, and failover.go when the table may.
+//   - imports.go makes readers notice the rows that an import has added.
 //
 // Besides, replacedrules.go keeps storing channels after a typo in the rules, rooms.go answers the
 // questions of package rooms, and metrics.go has the metrics.

@@ -100,6 +100,11 @@
 //     until rows have left it.
 //   - webhooks.go keeps the webhook events of a gateway that has stopped.
 //
+// Imports:
+//
+//   - import.go has the transaction. importmessages.go and importmembers.go have its parts.
+//   - removals.go remembers what imports must not bring back.
+//
 // Rooms:
 //
 //   - memberships.go has the members of channels, and changes.go reads who was added or removed.

@@ -46,7 +46,11 @@ func TestARepeatedWriteWaitsForTheStandby(t *testing.T) {
 		"delete":    func(ctx context.Context, db db) error { return db.DeleteIn(ctx, "c", list) },
 		"outbox":    func(ctx context.Context, db db) error { return db.DropFromOutbox(ctx, "none") },
 		"renewal":   func(ctx context.Context, db db) error { return db.SaveRenewals(ctx, map[string]int64{"ann": 1}) },
-		"any":       func(ctx context.Context, db db) error { return db.AwaitStandby(ctx) },
+		"import": func(ctx context.Context, db db) error {
+			return errorOf(db.Import(ctx, &postgres.Import{Messages: list}))
+		},
+		"emptied": func(ctx context.Context, db db) error { return db.NoteEmptiedRoom(ctx, "c", time.UnixMilli(1)) },
+		"any":     func(ctx context.Context, db db) error { return db.AwaitStandby(ctx) },
 	}
 	dbs := make(map[string]db)
 	for name, write := range writes {

@@ -5091,7 +5091,7 @@ spec:
                       maxConnections:
                         description: |-
                           maxConnections limits each gateway's connections to the database. One of them is reserved for
-                          storing messages. Defaults to 17, which is all that a gateway can use.
+                          storing messages. Defaults to 18, which is all that a gateway can use.
                         maximum: 1000
                         minimum: 2
                         type: integer
