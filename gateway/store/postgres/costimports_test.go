@@ -43,6 +43,25 @@ func imports() map[string]cost {
 			w.is(written, w.runImport(postgres.Import{Members: []postgres.ImportedMember{m}}).Members)
 			w.sql("SELECT $.remove_member('long', '" + m.Member + "')")
 		}},
+		"import a membership of a member with many mentions": {most: 200, run: func(w *world) {
+			w.is(written, w.runImport(postgres.Import{Members: []postgres.ImportedMember{
+				{Channel: w.fresh(), Member: "muter", Role: "member"},
+			}}).Members)
+			w.sql("DELETE FROM $.memberships WHERE member = 'muter' AND channel > 'new' AND channel < 'nex'")
+		}},
+		"count unread messages in an imported room": {run: func(w *world) {
+			room, list := w.fresh(), make([]message.Message, w.size/4)
+			for i := range list {
+				list[i] = w.next(room, "", "1")
+				list[i].Boot = postgres.ImportBoot
+			}
+			w.runImport(postgres.Import{Messages: list, Members: []postgres.ImportedMember{{Channel: room, Member: room}}})
+			w.sql("DELETE FROM $.search_queue WHERE channel = '" + room + "'")
+			w.begin()
+			w.do(w.Inboxes(w.ctx, []postgres.InboxQuery{{Member: room, Channels: []string{room}, Limit: 1}}, 1000, 100))
+			total := postgres.TotalQuery{Member: room, Reads: []postgres.Read{{Channel: room}}, Limit: 100}
+			w.has(0, w.do(w.Totals(w.ctx, []postgres.TotalQuery{total}, 100)).([][]int)[0])
+		}},
 		"note what imports must not bring back": {run: func(w *world) {
 			w.do(w.NoteDeletedMember(w.ctx, w.fresh()))
 			w.do(w.NoteEmptiedRoom(w.ctx, "emptied", time.Now()))

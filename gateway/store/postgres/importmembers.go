@@ -266,15 +266,14 @@ const settleMentionsSQL = `UPDATE starling.mentions mention SET since = found.si
 		CROSS JOIN LATERAL (
 			SELECT * FROM starling.memberships s WHERE s.channel = c.channel AND s.member = c.member LIMIT 1
 		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true CROSS JOIN LATERAL (
-			(
+			SELECT x.* FROM unnest(ARRAY[s.since, ` + awaitsMembership + `]) wanted, LATERAL (
 				SELECT ctid AS place, * FROM starling.mentions x
-				WHERE x.member = s.member AND x.channel = ANY (ARRAY[s.channel]) AND NOT x.is_read
-					AND (x.since IN (s.since, ` + awaitsMembership + `)) IS true
-				ORDER BY x.channel, x.since
-			) UNION ALL (
+				WHERE x.member = s.member AND x.channel = s.channel AND x.since = wanted AND NOT x.is_read
+				ORDER BY x.is_direct, x.about OFFSET 0
+			) x UNION ALL (
 				SELECT ctid, * FROM starling.mentions x WHERE c.revives AND x.member = ANY (ARRAY[s.member]) AND x.at >= r.at
 					AND (x.channel = s.channel AND x.since = s.since AND x.is_read) IS true
-				ORDER BY x.member, x.at
+				ORDER BY x.member, x.at OFFSET 0
 			)
 		) x WHERE x.boot = ` + importBoot + ` OFFSET 0
 	) found WHERE mention.ctid = found.place AND (mention.since, mention.is_read) <> (found.since, found.is_read)`

@@ -139,8 +139,11 @@ const isReadImport = `(NOT s.counts_imports OR (x.at <= s.caught_up) IS true OR 
 
 // hints returns the statements for mentions, files and the search index.
 func (x *messageImport) hints(rows []*message.Message) []statement {
-	const queue = `INSERT INTO starling.search_queue (channel, at, boot, number)
-		SELECT unnest(@channels::text[]), unnest(@at::timestamptz[]), unnest(@boot::bigint[]), unnest(@number::bigint[])`
+	// A random ID for each row would cost more than the rest of it.
+	const queue = `INSERT INTO starling.search_queue (channel, at, boot, number, id)
+		SELECT *, (lpad(to_hex(number), 16, '0') || (SELECT right(gen_random_uuid()::text, 17)))::uuid
+		FROM unnest(@channels::text[], @at::timestamptz[], @boot::bigint[], @number::bigint[])
+			new (channel, at, boot, number)`
 	var (
 		uses                           useWrite
 		mids, members, channels, about []string
