@@ -99,7 +99,7 @@ func (b *batch) addMessage(i int, line *portable.Line) {
 	m.Position = position(line.At, b.request.Start+int64(i), m.MID)
 	if quote := m.Quote(); quote != "" {
 		mid, _ := jsontext.AppendQuote(nil, portable.MID(line.Channel, quote)) // it replaces invalid UTF-8
-		m.Payload = withQuote(m.Payload, mid)
+		m.Payload = rawjson.With(m.Payload, "quote", mid)
 	}
 	if line.Edited {
 		m.Change = message.Change{Kind: message.Edit, Rev: 1}
@@ -125,15 +125,6 @@ func compact(value json.RawMessage) string {
 	var b bytes.Buffer
 	_ = json.Compact(&b, value) // it is valid, or empty
 	return b.String()
-}
-
-// withQuote replaces the field "quote" of an object.
-func withQuote(payload, mid []byte) []byte {
-	var fields map[string]json.RawMessage
-	_ = json.Unmarshal(payload, &fields) // it is an object
-	fields["quote"] = mid
-	changed, _ := json.Marshal(fields) //nolint:errchkjson // the values are valid
-	return changed
 }
 
 func (b *batch) checkMessage(line *portable.Line) error {
