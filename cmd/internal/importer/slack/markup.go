@@ -127,9 +127,9 @@ func (c *converter) styled(s span, from, to int, spent string) {
 		}
 		c.typed(s.text[done:i])
 		// The components take these for paths and patterns, unless something is in between.
-		c.out.Markup(marks[sign[0]] + joinerIf(strings.Contains(`.,;=/\)]}`, s.text[i+1:i+2])))
+		c.out.Markup(marks[sign[0]] + joinerIf(strings.ContainsAny(s.text[i+1:i+2], `.,;=/\)]}`)))
 		c.styled(s, i+1, end, spent+sign)
-		c.out.Markup(joinerIf(strings.Contains(`/([{\`, s.text[end-1:end])) + marks[sign[0]])
+		c.out.Markup(joinerIf(strings.ContainsAny(s.text[end-1:end], `/([{\`)) + marks[sign[0]])
 		c.out.Markup(joinerIf(sign != "_" && strings.HasPrefix(s.text[end+1:], "(")))
 		done, i = end+1, end
 	}

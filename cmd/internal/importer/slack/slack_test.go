@@ -84,7 +84,8 @@ func TestMessagesNeverGoToARoomThatIsOnlyGuessed(t *testing.T) {
 		"groups.json", `[{"id": "G1", "name": "plans"}]`, "plans/2024-03-04.json", day, "other/2024-03-04.json", day)
 	assert.Equal(t, `
 refused: other/2024-03-04.json: not found: the room "other" in channels.json, groups.json, mpims.json or dms.json
-refused: plans/2024-03-04.json: the rooms C1 and G1 have the same name, so their messages can't be told apart: rename one in Slack, and export again
+refused: plans/2024-03-04.json: the rooms C1 and G1 have the same name, so their messages can't be told apart: `+
+		`rename one in Slack, and export again
 room chat:slack:C1 {"title":"plans"}
 room chat:slack:G1 {"title":"plans"}
 `, sourcetest.Describe(t, Read(files, ".", nil)))

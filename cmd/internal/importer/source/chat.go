@@ -103,6 +103,7 @@ func shortened(name string) string {
 
 // encode is for values that only have strings and whole numbers, which can't fail.
 func encode(value any) []byte {
+	//nolint:errchkjson // see above
 	text, _ := json.Marshal(value, json.Deterministic(true), jsontext.AllowInvalidUTF8(true))
 	return text
 }

@@ -123,7 +123,7 @@ func TestAFileIsNeverLoadedAsAWhole(t *testing.T) {
 	first := func(head, item string) (source.Record, error) {
 		for record, err := range source.Convert("V", nil, func(chat *source.Chat) error {
 			return chat.ReadAll(endless{sourcetest.Files("a", ""), head, item}, "a", func(d *source.Decoder) error {
-				return source.Each(d, "item", func(where string, kind string) error {
+				return source.Each(d, "item", func(where, kind string) error {
 					chat.LeaveOut(where, kind)
 					return nil
 				})

@@ -11,7 +11,6 @@ import (
 // Joiner is invisible. The components' Markdown has no escapes, but a sign behind this is no mark.
 const Joiner = "\u2060"
 
-//nolint:gochecknoglobals // compiled patterns never change
 var (
 	// verbatim matches code and addresses, in which nothing is a mark.
 	verbatim = regexp.MustCompile("(?s:```.*?```)|\\B`[^`\n]+`|\\bhttps?://[^\\s<>*~\\])]+")

@@ -153,7 +153,7 @@ func (e *export) addChannel(where string, c channel) error {
 		room.Members = append(room.Members, e.describeMember(m, cid))
 	}
 	for _, id := range c.MemberIDs {
-		e.members = append(e.members, located[member]{where, member{reference: reference{CID: cid}, UserID: id}})
+		e.members = append(e.members, located[member]{where, member{CID: cid, UserID: id}})
 	}
 	e.chat.Room(where, room)
 	return nil

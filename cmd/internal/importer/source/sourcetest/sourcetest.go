@@ -47,9 +47,7 @@ func Describe(t *testing.T, records iter.Seq2[source.Record, error]) string {
 	if readings[0].String() != readings[1].String() {
 		t.Errorf("the second reading differs:\n%s\n%s", &readings[0], &readings[1])
 	}
-	for range records {
-		break
-	}
+	records(func(source.Record, error) bool { return false })
 	return "\n" + readings[0].String()
 }
 
@@ -75,9 +73,17 @@ func describe(t *testing.T, record source.Record, err error) string {
 		name  string
 		value any
 	}{
-		{"at", l.At}, {"from", l.From}, {"about", l.About}, {"edited", l.Edited}, {"deleted", l.Deleted},
-		{"since", l.Since}, {"read", l.Read}, {"unreadAfter", l.UnreadAfter}, {"hiddenUntil", l.HiddenUntil},
-		{"muted", l.Muted}, {"hidden", l.Hidden},
+		{"at", l.At},
+		{"from", l.From},
+		{"about", l.About},
+		{"edited", l.Edited},
+		{"deleted", l.Deleted},
+		{"since", l.Since},
+		{"read", l.Read},
+		{"unreadAfter", l.UnreadAfter},
+		{"hiddenUntil", l.HiddenUntil},
+		{"muted", l.Muted},
+		{"hidden", l.Hidden},
 	} {
 		switch value := field.value.(type) {
 		case time.Time:
@@ -101,8 +107,8 @@ func describe(t *testing.T, record source.Record, err error) string {
 // Lines returns the lines among some records.
 func Lines(records iter.Seq2[source.Record, error]) []portable.Line {
 	var lines []portable.Line
-	for record := range records {
-		if record.Line.Kind != "" {
+	for record, err := range records {
+		if err == nil && record.Line.Kind != "" {
 			lines = append(lines, record.Line)
 		}
 	}
