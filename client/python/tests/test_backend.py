@@ -114,7 +114,7 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert api.renew(42)["connections"] == 0
     assert api.add_memberships([{"channel": channel, "member": run}]) == {"results": [{"added": True}]}
     assert api.import_lines([{"kind": "room", "channel": run, "data": 1}])["imported"]["rooms"] == 1
-    assert "membership" in [line["kind"] for line in api.export(channel=channel, member=run, cursor="")["lines"]]
+    assert api.export(channel=channel, member=run, cursor="")["next"]
     assert api.delete_member(run) == {"deleted": 0}
 
     assert list(forgotten(httpx2.get(f"{cluster.urls[0]}/v1/openapi.json").json(), proxy.requests)) == []

@@ -1,7 +1,7 @@
 // Sends any number of lines to POST /v1/import.
 
 import type { Http } from "./http.js";
-import type { Imported, ImportOptions, Line } from "./lines.js";
+import type { Imported, ImportOptions, ImportRequest, Line } from "./lines.js";
 
 /** A gateway takes more lines, but these fit into the time limit of an attempt. */
 const BATCH_LINES = 2_000;
@@ -19,8 +19,8 @@ export async function importLines(http: Http, lines: Lines, { dryRun = false }: 
   const total: Imported = { imported: { rooms: 0, memberships: 0, messages: 0 }, existing: 0, refused: [] };
   let start = 0;
   for await (const batch of batchesOf(membershipsLast(lines))) {
-    const list = batch.map(({ json }) => json).join();
-    const body = `{"start":${start},"dryRun":${JSON.stringify(dryRun)},"lines":[${list}]}`;
+    const empty: ImportRequest = { start, dryRun, lines: [] };
+    const body = JSON.stringify(empty).replace("[]", () => `[${batch.map(({ json }) => json).join()}]`);
     const part = await http.send<Omit<Imported, "existing"> & { existing: number[] }>({
       method: "POST",
       path: "import",

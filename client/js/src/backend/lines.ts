@@ -50,6 +50,13 @@ export interface ImportOptions {
   dryRun?: boolean;
 }
 
+/** The body of one request. */
+export interface ImportRequest extends ImportOptions {
+  lines: Line[];
+  /** How many lines came before these. It orders messages with equal times. */
+  start?: number;
+}
+
 /** Each line is in one of these fields. */
 export interface Imported {
   imported: { rooms: number; memberships: number; messages: number };
