@@ -110,26 +110,23 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     for (const channel of rooms.slice(1)) await cleo.channel(channel).updateMembership({ hidden: true });
     assert.deepEqual((await backend.inbox("cleo")).entries.map(({ channel }) => channel), [ROOM]);
 
-    await site.database.sql("CREATE ROLE reports LOGIN; GRANT USAGE ON SCHEMA starling TO reports;"
-      + "GRANT SELECT ON starling.messages, starling.memberships TO reports");
-    Object.assign(site.env, site.secret, {
-      STARLING_URL: site.gateways.list[0].url, URL: site.database.admin.replace("postgres@", "reports@"),
-    });
-    assert.equal(await site.sh(steps("personal-data.md", "Copy their data").join("")), "");
-    const copy = JSON.parse(site.read("copy.json"));
-    assert.deepEqual(copy.memberships.map(({ channel }) => channel), rooms.toSorted());
-    assert.deepEqual(copy.messages.map(({ channel }) => channel), [...rooms, ROOM, ROOM, ROOM]);
-    assert.equal(readdirSync(site.path("files")).length, 3);
-    assert.deepEqual(files.map(({ id }) => site.read(`files/${id}`)), rooms.map((channel) => `Her file in ${channel}`));
+    Object.assign(site.env, site.secret, { STARLING_URL: site.gateways.list[0].url });
+    assert.match(await site.sh(steps("personal-data.md", "Copy their data").join("")), /^Exported 6 messages, 3 files/m);
+    const copy = Object.groupBy(site.read("copy/chat.jsonl").trim().split("\n").map((line) => JSON.parse(line)), ({ kind }) => kind);
+    assert.deepEqual(copy.membership.map(({ channel }) => channel), rooms.toSorted());
+    assert.deepEqual(copy.message.map(({ channel }) => channel), [...rooms, ROOM, ROOM, ROOM].toSorted());
+    assert.equal(readdirSync(site.path("copy/files")).length, 3);
+    const withFiles = rooms.map((room) => copy.message.find(({ channel }) => channel === room));
+    assert.deepEqual(withFiles.map(({ payload }) => site.read(`copy/${payload.files[0].path}`)), rooms.map((channel) => `Her file in ${channel}`));
 
-    const remove = AsyncFunction("backend", steps("personal-data.md", "Delete a person")[0]);
+    const remove = AsyncFunction("backend", ["Delete a person", "Empty their own rooms"].map((title) => steps("personal-data.md", title)[0]).join(""));
     await remove(backend);
     await remove(backend);
     assert.deepEqual((await backend.member("cleo")).connections, []);
     for (const channel of tickets) assert.deepEqual((await backend.memberships(channel)).memberships, []);
     for (const channel of rooms) await assert.rejects(site.connect("cleo").channel(channel).join(), FORBIDDEN);
-    for (const [i, { id }] of files.entries()) await assert.rejects(backend.download(rooms[i], id, { mid: copy.messages[i].mid }));
-    const dump = await site.sh(`pg_dump --data-only -T 'starling.file*' -T starling.membership_log "${site.database.admin}"`);
+    for (const [i, { id }] of files.entries()) await assert.rejects(backend.download(rooms[i], id, { mid: withFiles[i].id.slice("mid:".length) }));
+    const dump = await site.sh(`pg_dump --data-only -T 'starling.file*' "${site.database.admin}"`);
     assert.deepEqual(dump.match(/.*(Her |cleo).*/g), null);
     await site.traffic.verify();
   });
