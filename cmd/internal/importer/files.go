@@ -49,14 +49,14 @@ type stored = apiclient.File
 type bringer func(context.Context, attachment) (stored, error)
 
 // unavailable says why one file can't be brought along. Other errors end the import.
-type unavailable string //nolint:errname // it reads better where it is returned
+type unavailable string
 
 // Error implements [error].
 func (u unavailable) Error() string { return string(u) }
 
 // postponed says why a file can't be brought along now. Its message waits for the next import,
 // because that could not add the file.
-type postponed string //nolint:errname // see unavailable
+type postponed string
 
 // Error implements [error].
 func (p postponed) Error() string { return string(p) }

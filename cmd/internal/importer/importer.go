@@ -64,23 +64,26 @@ func Run(ctx context.Context, input *Input, opts Options) error {
 	j.progress.clear()
 	switch {
 	case err != nil:
-		j.report.printWrong(j.Out)
+		j.report.writeWrongTo(j.Out)
 		return fmt.Errorf("nothing was imported: %w", cause(ctx, err))
 	case j.report.wrong.total > 0 && !j.SkipWrong:
-		j.report.printWrong(j.Out)
+		j.report.writeWrongTo(j.Out)
 		return fmt.Errorf("nothing was imported, because of %s: correct the causes, or add --skip-wrong",
 			count(j.report.wrong.total, "wrong lines"))
 	case j.DryRun:
-		j.report.print(j.Out, "Would import", "Would leave out")
+		j.report.writeTo(j.Out, "Would import", "Would leave out")
 		return nil
 	}
 
 	err = j.write(ctx)
 	j.progress.clear()
-	j.report.print(j.Out, "Imported", "Left out")
-	switch {
-	case err != nil:
+	if err != nil {
+		// The gateway may have written requests that it has not answered.
+		j.report.writeTo(j.Out, "Imported at least", "Left out")
 		return fmt.Errorf("the import is incomplete, repeat the command to continue: %w", cause(ctx, err))
+	}
+	j.report.writeTo(j.Out, "Imported", "Left out")
+	switch {
 	case j.report.postponed > 0:
 		return fmt.Errorf("the import is incomplete, because downloads failed for %s: repeat the command. "+
 			"To give up on their files, leave out --download", count(j.report.postponed, "messages"))

@@ -150,7 +150,7 @@ func TestAnInterruptedImportContinues(t *testing.T) {
 
 	// This proxy also takes only small requests, and fails once.
 	var hasFailed atomic.Bool
-	out, err := w.runOn(t.Context(), path, w.behindProxy(func(response http.ResponseWriter, request *portable.Import) bool {
+	opts := w.behindProxy(func(response http.ResponseWriter, request *portable.Import) bool {
 		switch {
 		case len(request.Lines) > 2000:
 			response.WriteHeader(http.StatusRequestEntityTooLarge)
@@ -160,7 +160,8 @@ func TestAnInterruptedImportContinues(t *testing.T) {
 			return false
 		}
 		return true
-	}))
+	})
+	out, err := w.runOn(t.Context(), path, opts)
 	require.NoError(t, err, out)
 	require.Equal(t, strconv.Itoa(messages), w.rows("messages"))
 	for i, text := range w.texts("chat:1", "") {

@@ -54,14 +54,14 @@ func TestTextIsNeverGarbled(t *testing.T) {
 			unicode.UTF8, unicode.UTF8BOM,
 			unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 		} {
-			assert.Equal(t, want, firstOf(t, savedAs(e), Format{}), e)
+			assert.JSONEq(t, want, firstOf(t, savedAs(e), Format{}), e)
 		}
 		assert.Contains(t, firstOf(t, savedAs(charmap.Windows1252), Format{}), "not valid UTF-8")
 		assert.Contains(t, firstOf(t, byteOrderMark+savedAs(charmap.Windows1252), Format{}), "not valid UTF-8")
 		assert.Contains(t, firstOf(t, savedAs(charmap.Windows1252), Format{Encoding: unicode.UTF8}), "not valid UTF-8")
-		assert.Equal(t, want, firstOf(t, savedAs(charmap.Windows1252), Format{Encoding: charmap.Windows1252}))
+		assert.JSONEq(t, want, firstOf(t, savedAs(charmap.Windows1252), Format{Encoding: charmap.Windows1252}))
 		assert.Contains(t, firstOf(t, savedAs(plain16), Format{}), "--encoding utf-16le")
-		assert.Equal(t, want, firstOf(t, savedAs(plain16), Format{Encoding: plain16}))
+		assert.JSONEq(t, want, firstOf(t, savedAs(plain16), Format{Encoding: plain16}))
 	}
 }
 
@@ -95,7 +95,7 @@ func FuzzText(f *testing.F) {
 			if r = completed(r); err != nil || r.Err != nil || !hasAttachments(&r.Line) {
 				continue
 			}
-			it, f := item{entry: entry{line: r.text}}, files{mayOmit: true}
+			it, f := item{line: r.text}, files{mayOmit: true}
 			require.NoError(t, f.rewrite(t.Context(), &it, f.inspect))
 			line, err := portable.Parse(it.rewritten)
 			require.NoError(t, err)

@@ -75,8 +75,8 @@ func newLedger(runLength int) (*ledger, error) {
 
 // add notes what a line defines, and the messages that it names.
 func (l *ledger) add(e *entry, line *portable.Line) error {
-	err := l.note(use{key: l.key(line.Kind, line.Channel, line.ID+line.Member), content: maphash.Bytes(l.seeds[0], e.line)},
-		defines, e)
+	key := l.key(line.Kind, line.Channel, cmp.Or(line.ID, line.Member))
+	err := l.note(use{key: key, content: maphash.Bytes(l.seeds[0], e.line)}, defines, e)
 	quote := (&message.Message{Payload: line.Payload}).Quote()
 	for r, id := range [...]string{isAbout: line.About, quotes: quote, hasRead: line.Read} {
 		// Our own export says what was stored, where replies outlive their thread's start.
@@ -169,7 +169,7 @@ type runs []*run
 func (r *runs) Len() int           { return len(*r) }
 func (r *runs) Less(i, j int) bool { return compareUses((*r)[i].next, (*r)[j].next) < 0 }
 func (r *runs) Swap(i, j int)      { (*r)[i], (*r)[j] = (*r)[j], (*r)[i] }
-func (r *runs) Push(x any)         { *r = append(*r, x.(*run)) } //nolint:errcheck // only runs are pushed
+func (r *runs) Push(x any)         { *r = append(*r, x.(*run)) }
 
 func (r *runs) Pop() any {
 	last := (*r)[len(*r)-1]

@@ -108,7 +108,7 @@ func (j *job) refuseOrphans(ctx context.Context, orphans batch) error {
 			return err
 		}
 		indexes[names[i]] = len(parents)
-		parents = append(parents, item{entry: entry{number: len(parents), line: parent}})
+		parents = append(parents, item{line: parent})
 	}
 	if err := j.send(ctx, parents, true); err != nil {
 		return err

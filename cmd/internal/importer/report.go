@@ -88,23 +88,23 @@ func (r *report) add(b batch, isLast bool) {
 	r.leaveOut("threads of replies, which are ordinary messages instead", detached)
 }
 
-func (r *report) printWrong(w io.Writer) { r.wrong.print(w) }
+func (r *report) writeWrongTo(w io.Writer) { r.wrong.writeTo(w) }
 
-// print ends with the totals, after the verbs imported and leftOut.
-func (r *report) print(w io.Writer, imported, leftOut string) {
-	r.wrong.print(w)
-	r.omitted.print(w)
+// writeTo ends with the totals, after the verbs imported and leftOut.
+func (r *report) writeTo(w io.Writer, imported, leftOut string) {
+	r.wrong.writeTo(w)
+	r.omitted.writeTo(w)
 	_, _ = fmt.Fprintf(w, "%s %s, %s, %s and %s.\n", imported, count(r.imported.Rooms, "rooms"),
 		count(r.imported.Memberships, "memberships"), count(r.imported.Messages, "messages"), count(r.files, "files"))
 	r.leaveOut("wrong lines", r.wrong.total)
 	r.leaveOut("files that can't be brought along", r.omitted.total)
 	r.leaveOut("lines that were imported before, or changed or removed here", r.existing)
-	printCounts(w, leftOut+":", r.leftOut)
-	printCounts(w, "These name a message that is not in the input, and only work if it is imported, too:",
+	writeCounts(w, leftOut+":", r.leftOut)
+	writeCounts(w, "These name a message that is not in the input, and only work if it is imported, too:",
 		map[string]int{"quotes": r.unknownQuotes, "read positions": r.unknownReads})
 }
 
-func printCounts(w io.Writer, title string, counts map[string]int) {
+func writeCounts(w io.Writer, title string, counts map[string]int) {
 	maps.DeleteFunc(counts, func(_ string, n int) bool { return n == 0 })
 	if len(counts) > 0 {
 		_, _ = fmt.Fprintln(w, title)
@@ -166,7 +166,7 @@ func (p *problems) add(cause string, e *entry, detail string) {
 	}
 }
 
-func (p *problems) print(w io.Writer) {
+func (p *problems) writeTo(w io.Writer) {
 	rest := p.total
 	byFirst := func(a, b *examples) int {
 		return cmp.Or(cmp.Compare(a.first[0].position, b.first[0].position), cmp.Compare(a.first[0].text, b.first[0].text))
