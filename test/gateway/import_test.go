@@ -59,7 +59,9 @@ func oldMessage(channel, id, at string, fields ...string) string {
 		channel, id, at, strings.Join(fields, ","))
 }
 
-func naming(member string) string { return `"payload":{"text":"hi","mentions":[{"id":"` + member + `"}]}` }
+func naming(member string) string {
+	return `"payload":{"text":"hi","mentions":[{"id":"` + member + `"}]}`
+}
 
 func oldMember(channel, member string, fields ...string) string {
 	own := fmt.Sprintf(`"kind":"membership","channel":%q,"member":%q`, channel, member)
@@ -345,7 +347,9 @@ func TestConcurrentImportsThroughTwoGatewaysDoubleNothing(t *testing.T) {
 	var running sync.WaitGroup
 	answers := make([]answer, 4)
 	for i := range answers {
-		running.Go(func() { answers[i] = r.gws[i%2].retried("POST", "/v1/import", `{"lines":[`+strings.Join(lines, ",")+"]}") })
+		running.Go(func() {
+			answers[i] = r.gws[i%2].retried("POST", "/v1/import", `{"lines":[`+strings.Join(lines, ",")+"]}")
+		})
 	}
 	running.Wait()
 	imported := 0

@@ -52,6 +52,20 @@ func TestAnImportBringsBackNothingThatWasChangedHere(t *testing.T) {
 	})
 }
 
+func TestAnImportBringsBackNoDeletedPerson(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withEverything)
+	r.bring(oldMessage("chat:1", "1", hoursAgo(9)), oldMember("chat:1", "ben", `"read":"1"`))
+	r.succeed("DELETE", "/v1/members/ben", "")
+	r.db.SQL("DELETE FROM starling.erasures") // weeks pass
+	require.Equal(t, []int{0, 1, 2, 3}, r.bring(
+		oldMessage("chat:1", "1", hoursAgo(9)), oldMessage("chat:2", "later", r.afterLive()),
+		oldMember("chat:1", "ben", `"read":"1"`), oldMember("chat:2", "ben"),
+		strings.Replace(oldMessage("chat:1", "2", hoursAgo(8), naming("ben")), `"ben"`, `"ann"`, 1)))
+	require.Empty(t, r.db.SQL(`SELECT member FROM starling.memberships UNION ALL SELECT member FROM starling.reads
+		UNION ALL SELECT member FROM starling.mentions UNION ALL SELECT sender FROM starling.messages WHERE sender = 'ben'`))
+}
+
 func TestAnImportShowsNobodyAHiddenPast(t *testing.T) {
 	t.Parallel()
 	withOneAndSeveral(t, func(t *testing.T, r *roomsTest) {

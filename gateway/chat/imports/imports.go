@@ -50,11 +50,14 @@ type Imports struct{ opts Options }
 
 // New returns the imports, and adds their handler to opts.Answers.
 func New(opts Options) *Imports {
-	askImported.Handle(opts.Answers, func(ctx context.Context, _ string, list []postgres.ImportedChannel) (ask.None, error) {
-		opts.History.Imported(ctx, list)
-		return ask.None{}, nil
-	})
-	return &Imports{opts}
+	x := &Imports{opts}
+	askImported.Handle(opts.Answers, x.handleImported)
+	return x
+}
+
+func (x *Imports) handleImported(ctx context.Context, _ string, list []postgres.ImportedChannel) (ask.None, error) {
+	x.opts.History.Imported(ctx, list)
+	return ask.None{}, nil
 }
 
 // Import stores lines that have passed [portable.Line.Check], and returns once all gateways show

@@ -85,7 +85,7 @@ func (b *batch) addMember(i int, line *portable.Line) {
 // millis returns 0 for a missing time.
 func millis(t time.Time) int64 { return max(0, t.UnixMilli()) }
 
-// addMessage also adds one that cannot be written, because it is no fault if it was imported before.
+// addMessage also adds one that cannot be written, which is no fault if it was imported before.
 func (b *batch) addMessage(i int, line *portable.Line) {
 	if err := b.checkMessage(line); err != nil {
 		b.faults[i], b.rows.IsUnfit[len(b.messages)] = err, true

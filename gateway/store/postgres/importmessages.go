@@ -69,7 +69,8 @@ func (x *messageImport) write(removed *removals, out *Imported) (list []statemen
 	}
 	var c ImportedChannel
 	args := []any{named{"channels": keysOf(removed.channels)}}
-	return append(list, statement{report, args, []any{&c.Channel, &c.At}, func() { out.Channels = append(out.Channels, c) }})
+	add := func() { out.Channels = append(out.Channels, c) }
+	return append(list, statement{report, args, []any{&c.Channel, &c.At}, add})
 }
 
 // newestOfEach takes rows in the order of their channels and positions. It returns the channels,
