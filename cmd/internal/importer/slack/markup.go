@@ -89,6 +89,10 @@ type span struct {
 }
 
 func (c *converter) line(text string) {
+	if !strings.ContainsAny(text, "*_~`<:") {
+		c.typed(text)
+		return
+	}
 	s := span{text: text, atoms: map[int]int{}, inert: make([]bool, len(text))}
 	atoms := atom.FindAllStringIndex(text, -1)
 	for _, match := range atoms {

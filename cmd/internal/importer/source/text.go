@@ -25,6 +25,8 @@ var (
 type Text struct {
 	text   []byte
 	markup []bool // for each byte
+	// hasSigns spares most texts the search for marks.
+	hasSigns bool
 }
 
 // Plain returns the Markdown that shows a text as it is.
@@ -35,7 +37,10 @@ func Plain(typed string) string {
 }
 
 // Typed adds text whose signs are no marks.
-func (t *Text) Typed(s string) { t.add(s, false) }
+func (t *Text) Typed(s string) {
+	t.hasSigns = t.hasSigns || strings.ContainsAny(s, "*_~#>:-(")
+	t.add(s, false)
+}
 
 // Markup adds Markdown.
 func (t *Text) Markup(s string) { t.add(s, true) }
@@ -51,7 +56,11 @@ func (t *Text) add(s string, isMarkup bool) {
 // mark, so that most texts, and most of what people have pasted, stay the same to the byte.
 func (t *Text) String() string {
 	text := string(t.text)
-	if !strings.ContainsAny(text, "*_~#>|:-") {
+	if !t.hasSigns {
+		return text
+	}
+	signs := t.signs(text)
+	if len(signs) == 0 {
 		return text
 	}
 	safe := slices.Clone(t.markup)
@@ -60,8 +69,20 @@ func (t *Text) String() string {
 			safe[i] = true
 		}
 	}
-	joined := make([]bool, len(text))
-	// A sign of the markup hides those behind it, so the search for blocks sees spaces instead.
+	var b strings.Builder
+	done := 0
+	for _, i := range signs {
+		if !safe[i] {
+			b.WriteString(text[done:i] + Joiner)
+			done = i
+		}
+	}
+	return b.String() + text[done:]
+}
+
+// signs returns the sorted indexes of the bytes that could begin a mark.
+func (t *Text) signs(text string) (indexes []int) {
+	// Our own quotes would hide the signs behind them, so the search for blocks sees spaces instead.
 	lines := []byte(text)
 	for i, sign := range lines {
 		if sign == '>' && t.markup[i] {
@@ -69,22 +90,15 @@ func (t *Text) String() string {
 		}
 	}
 	for _, match := range blockSign.FindAllSubmatchIndex(lines, -1) {
-		joined[match[2]] = !safe[match[2]]
+		indexes = append(indexes, match[2])
 	}
 	for _, span := range inlineSign.FindAllStringIndex(text, -1) {
-		from, to := disarm(text, span[0], span[1])
-		for i := from; i < to; i++ {
-			joined[i] = joined[i] || !safe[i]
+		for i, end := disarm(text, span[0], span[1]); i < end; i++ {
+			indexes = append(indexes, i)
 		}
 	}
-	var b strings.Builder
-	for i := range len(text) {
-		if joined[i] {
-			b.WriteString(Joiner)
-		}
-		b.WriteByte(text[i])
-	}
-	return b.String()
+	slices.Sort(indexes)
+	return slices.Compact(indexes)
 }
 
 // disarm returns the bytes of a sign that need a joiner before them.
