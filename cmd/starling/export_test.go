@@ -212,7 +212,7 @@ func TestInterruptedExportDoesNotLookComplete(t *testing.T) {
 	require.Equal(t, exitOK, code, errs)
 	lines, err := os.ReadFile(filepath.Join(folder, "chat.jsonl"))
 	require.NoError(t, err)
-	require.Equal(t, line+"\n", string(lines))
+	require.JSONEq(t, line, string(lines))
 
 	code, _, errs = call(t, "export", folder, "--channel=chat:1")
 	require.Equal(t, exitError, code)

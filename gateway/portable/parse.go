@@ -53,7 +53,8 @@ func Parse(text []byte) (Line, error) {
 	if string(line.Payload) == "null" && (line.Kind != Message || line.Deleted) {
 		line.Payload = nil
 	}
-	return line, line.Check()
+	err := line.Check()
+	return line, err
 }
 
 func syntaxError(text []byte) error {

@@ -93,7 +93,7 @@ func (r *Rooms) setEach(ctx context.Context, list []postgres.MemberSetting, inde
 			result := &results[i]
 			if healthy.Err() != nil {
 				result.Refusal = unavailable("memberships cannot be changed")
-				return nil
+				return result.Refusal
 			}
 			result.Added, result.Partial, result.Refusal = r.Set(ctx, list[i].Membership, list[i].MemberFields)
 			if result.Refusal != nil && result.Refusal.Code == protocol.CodeUnavailable {

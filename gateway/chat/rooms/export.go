@@ -126,7 +126,7 @@ func lineOf(m *message.Message) portable.Line {
 	const maxLevels = 9_990
 	if len(m.Payload) > 2*maxLevels {
 		if _, levels := rawjson.Outermost(m.Payload); levels > maxLevels {
-			line.Payload, _ = json.Marshal(string(m.Payload)) // cannot fail
+			line.Payload, _ = json.Marshal(string(m.Payload)) //nolint:errchkjson // a string cannot fail
 		}
 	}
 	return line

@@ -53,7 +53,8 @@ func (s seal) close(c exportCursor) string {
 	text := codec.AppendText(codec.AppendText(codec.AppendText(nil, string(c.Kind)), b.Channel), b.Member)
 	text = codec.AppendUvarints(text, uint64(b.At), uint64(b.Boot), b.Number)
 	text = append(text, make([]byte, max(0, size-len(text)))...)
-	return base64.RawURLEncoding.EncodeToString(s.aead.Seal(nil, nil, text, nil))
+	sealed := s.aead.Seal(nil, nil, text, nil) //nolint:gosec // it adds a random nonce
+	return base64.RawURLEncoding.EncodeToString(sealed)
 }
 
 // open returns the cursor of the first page for "".

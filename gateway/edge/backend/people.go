@@ -13,7 +13,7 @@ import (
 // Export implements [httpapi.Backend].
 func (b *Backend) Export(ctx context.Context, f postgres.ExportFilter, cursor string) (portable.Page, error) {
 	if b.opts.Rooms == nil {
-		return portable.Page{}, httpapi.Problemf(httpapi.CodeBadRequest, "nothing to export: it requires spec.storage.postgres")
+		return portable.Page{}, httpapi.Problemf(httpapi.CodeBadRequest, "export requires spec.storage.postgres")
 	}
 	page, err := b.opts.Rooms.Export(ctx, f, cursor)
 	return page, problemOf(err)

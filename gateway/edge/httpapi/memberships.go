@@ -41,7 +41,8 @@ func (c *call) memberFields() (body postgres.MemberFields, _ error) {
 	if err := c.decodeOptional(&body); err != nil {
 		return body, err
 	}
-	return body, checkFields(&body, "")
+	err := checkFields(&body, "")
+	return body, err
 }
 
 // checkFields validates the fields of a membership. at is the JSON pointer to them.

@@ -34,7 +34,7 @@ func (db *DB) RemoveMembers(ctx context.Context, list []Membership) error {
 // decideAll makes some results of [decision] as one change, which takes two round trips.
 func (db *DB) decideAll(ctx context.Context, owner string, list []changeRequest) (changed []bool, err error) {
 	n := len(list) - 1
-	all, changed, outcomes := list[n], make([]bool, n), make([]Change, n)
+	all, changed, outcomes := list[n], make([]bool, n+1), make([]Change, n)
 	for i, r := range list[:n] {
 		change := statement{sql: r.sql, args: r.args, into: []any{&changed[i]}}
 		all.first = append(all.first, r.lock(), change, r.readOutcome(&outcomes[i]))
@@ -48,5 +48,6 @@ func (db *DB) decideAll(ctx context.Context, owner string, list []changeRequest)
 			db.OnOutcome(o)
 		}
 	}
-	return append(changed, last), nil
+	changed[n] = last
+	return changed, nil
 }

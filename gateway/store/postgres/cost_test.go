@@ -46,7 +46,9 @@ func TestCostsInBlocks(t *testing.T) { //nolint:tparallel // the subtests share 
 		t.Skip("fills all tables")
 	}
 	w, costs := newWorld(t), make(map[string]cost)
-	for _, some := range []map[string]cost{pages(), inboxes(), searches(), writes(), changes(), uploads(), steps(), imports(), exports()} {
+	for _, some := range []map[string]cost{
+		pages(), inboxes(), searches(), writes(), changes(), uploads(), steps(), imports(), exports(),
+	} {
 		maps.Copy(costs, some)
 	}
 	// The first run also reads the catalog, to make plans.

@@ -81,7 +81,9 @@ const (
 
 // ExportRooms returns a page of the rooms that have data, and the place of the next one, or nil.
 // A member only gets their own rooms.
-func (db *DB) ExportRooms(ctx context.Context, f ExportFilter, from Bookmark) (_ []portable.Line, next *Bookmark, _ error) {
+func (db *DB) ExportRooms(
+	ctx context.Context, f ExportFilter, from Bookmark,
+) (_ []portable.Line, next *Bookmark, _ error) {
 	sql := exportRoomsSQL
 	if f.Member != "" {
 		sql = exportRoomsOfSQL
@@ -107,8 +109,8 @@ func (db *DB) ExportRooms(ctx context.Context, f ExportFilter, from Bookmark) (_
 // exportMembersSQL takes fromOwn or fromAny. An import ignores a read position whose message it
 // lacks, so the time of such a position counts as caught up. Muting must not hide mentions here.
 func exportMembersSQL(from string) string {
-	return `SELECT r.at, r.boot, coalesce(r.number, 0), coalesce(last.mid, r.mid, ''), s.role, s.data, ` + stateColumns + `,
-		s.channel, s.member, s.since, s.hidden_until,
+	return `SELECT r.at, r.boot, coalesce(r.number, 0), coalesce(last.mid, r.mid, ''), s.role, s.data,
+		` + stateColumns + `, s.channel, s.member, s.since, s.hidden_until,
 		greatest(` + caughtUp + `, CASE WHEN last.mid IS NULL OR @member <> '' THEN r.at END), ARRAY(
 			SELECT x.mid FROM (SELECT s.member, s.channel, s.since, false AS muted) s, ` + mayBeUnread + `
 			WHERE x.about = '' OR NOT ` + isReadInThread + ` LIMIT @mentions)
@@ -128,7 +130,9 @@ type ExportedMember struct {
 }
 
 // ExportMembers is like [DB.ExportRooms] for memberships.
-func (db *DB) ExportMembers(ctx context.Context, f ExportFilter, from Bookmark) (_ []ExportedMember, next *Bookmark, _ error) {
+func (db *DB) ExportMembers(
+	ctx context.Context, f ExportFilter, from Bookmark,
+) (_ []ExportedMember, next *Bookmark, _ error) {
 	sql := exportMembersSQL(fromAny)
 	if f.Member != "" {
 		sql = exportMembersSQL(fromOwn)
@@ -194,7 +198,9 @@ func (db *DB) ExportMessages(
 }
 
 // places returns the IDs of up to limit messages from a place on.
-func (c *conn) places(ctx context.Context, f ExportFilter, from Bookmark) (rows []placed[string], limit int, err error) {
+func (c *conn) places(
+	ctx context.Context, f ExportFilter, from Bookmark,
+) (rows []placed[string], limit int, err error) {
 	sql, limit := placesSQL, exportMessages+1
 	if f.Member != "" {
 		hasMany := false

@@ -67,7 +67,7 @@ func (c *conn) dropEventsOf(ctx context.Context, member string) error {
 		events  []byte
 		updates []statement
 	)
-	quoted, _ := json.Marshal(member) // as in the events
+	quoted, _ := json.Marshal(member) //nolint:errchkjson // a string cannot fail
 	err := c.query(ctx, find, []any{quoted}, []any{&n, &events}, func() {
 		if !json.Valid(events) {
 			return
