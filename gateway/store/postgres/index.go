@@ -28,6 +28,9 @@ const (
 	// indexRows is how many messages a step takes from the queue and the pass, and how many kB it
 	// reads. It indexes up to twice as many messages, and queues the rest.
 	indexRows = 1000
+	// turnsOfStep is how many channels share a step if all have a long queue, as after an import. Each
+	// turn rewrites a block, which costs far more than one message does.
+	turnsOfStep = 20
 	// lookAhead is how many times more new and changed messages it takes. Queueing them is faster than
 	// storing them was, so the index gets past one room's flood to the messages of others.
 	lookAhead = 20
@@ -160,22 +163,26 @@ func (x *indexing) lockState(ctx context.Context) error {
 // takeQueued collects the oldest queued messages of the channels whose turn is next. These get
 // equal shares.
 func (x *indexing) takeQueued(ctx context.Context) error {
-	const take = `WITH RECURSIVE waiting (channel, n) AS (
-		(SELECT channel, 1 FROM starling.search_queue WHERE channel > @after ORDER BY channel LIMIT 1)
+	const take = `WITH RECURSIVE waiting (channel, taken) AS (
+		SELECT @after::text COLLATE "C", 0::bigint
 		UNION ALL
-		SELECT following.channel, n + 1 FROM waiting w, LATERAL (
+		SELECT following.channel, taken + (SELECT count(*) FROM (
+			SELECT FROM starling.search_queue q WHERE q.channel = ANY (ARRAY[following.channel])
+			ORDER BY q.channel, q.at LIMIT @least) turn)
+		FROM waiting w, LATERAL (
 			SELECT channel FROM starling.search_queue q WHERE q.channel > w.channel ORDER BY q.channel LIMIT 1
-		) following WHERE n < @rows
+		) following WHERE taken < @rows
 	)
 	DELETE FROM starling.search_queue WHERE ctid = ANY (ARRAY(
 		SELECT q.ctid FROM waiting w, LATERAL (
 			SELECT ctid FROM starling.search_queue q WHERE q.channel = ANY (ARRAY[w.channel])
-			ORDER BY q.channel, q.at LIMIT (SELECT @rows / count(*) FROM waiting)
-		) q))
+			ORDER BY q.channel, q.at LIMIT (SELECT greatest(@least, @rows / count(*)) FROM waiting WHERE taken > 0)
+		) q WHERE taken > 0))
 	RETURNING channel, at, boot, number`
 	var p Place
-	counts := make(map[string]int)
-	err := x.query(ctx, take, []any{named{"rows": x.rows, "after": x.lastInTurn}}, p.into(), func() {
+	counts, least := make(map[string]int), max(1, x.rows/turnsOfStep)
+	args := named{"rows": x.rows, "least": least, "after": x.lastInTurn}
+	err := x.query(ctx, take, []any{args}, p.into(), func() {
 		counts[p.Channel]++
 		if x.IsSearched(p.Channel) {
 			x.queued = append(x.queued, p)
@@ -184,12 +191,14 @@ func (x *indexing) takeQueued(ctx context.Context) error {
 	slices.SortFunc(x.queued, func(a, b Place) int {
 		return cmp.Or(cmp.Compare(a.Channel, b.Channel), a.Compare(b.Position))
 	})
-	x.lastInTurn = ""
-	if len(counts) == x.rows {
-		x.lastInTurn = slices.Max(slices.Collect(maps.Keys(counts)))
-	}
+	taken := 0
 	for _, n := range counts {
-		x.more = x.more || n == x.rows/len(counts)
+		taken += min(n, least)
+		x.more = x.more || n == max(least, x.rows/len(counts))
+	}
+	x.lastInTurn = ""
+	if taken >= x.rows {
+		x.lastInTurn, x.more = slices.Max(slices.Collect(maps.Keys(counts))), true
 	}
 	return err
 }

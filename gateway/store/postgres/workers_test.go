@@ -276,7 +276,7 @@ func testTheIndexTakesSmallerStepsAfterATimeout(t *testing.T, s *store) {
 // However many rooms have more long messages than a step takes, a new message in another one is
 // indexed at once, and a queued one after a turn of each.
 func testRoomsTakeTurnsInTheQueueOfTheIndex(t *testing.T, s *store) {
-	for _, c := range []struct{ rooms, each, bytes, steps int }{{100, 15, 60_000, 8}, {1100, 3, 10, 2}} {
+	for _, c := range []struct{ rooms, each, bytes, steps int }{{100, 15, 60_000, 8}, {1100, 3, 10, 4}} {
 		s.sql(fmt.Sprintf(`TRUNCATE $.messages, $.search_queue, $.search_state;
 			INSERT INTO $.search_state VALUES ('rules', now() - interval '1 minute', NULL, 'epoch', 0, 0);
 			INSERT INTO $.messages SELECT room || '-' || n, 'eve:' || room, '2020-01-01', room, n, 'm', 'eve', NULL,
