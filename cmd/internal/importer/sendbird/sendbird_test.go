@@ -3,6 +3,9 @@ package sendbird
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -87,13 +90,42 @@ func TestAnOlderExportBringsBackNeitherMembersNorMessages(t *testing.T) {
 		rest  = `message chat:sendbird:g 2 at=2024-03-04T09:30:02 from=ann deleted
 message chat:sendbird:g 3 at=2024-03-04T09:30:03 from=ann edited {"text":"fixed"}
 `
-		room = `room chat:sendbird:g {"title":"New"}
-membership chat:sendbird:g ann member
-membership chat:sendbird:g new member
+		doubtful = "left out: members whom only some exports list (to add the new ones, import the latest export alone)\n"
+		room     = `room chat:sendbird:g {"title":"New"}
+` + doubtful + doubtful + `membership chat:sendbird:g ann member
 `
 	)
 	assert.Equal(t, "\n"+first+rest+room, sourcetest.Describe(t, Read(sourcetest.Files("a.json", older, "b.json", newer), ".", nil)))
 	assert.Equal(t, "\n"+rest+first+room, sourcetest.Describe(t, Read(sourcetest.Files("a.json", newer, "b.json", older), ".", nil)))
+}
+
+func TestADirectRoomKeepsItsNameAndGetsNoOtherHistory(t *testing.T) {
+	// room returns a distinct channel with some members, in which each of some authors has written.
+	room := func(url, members, authors string) string {
+		var listed, written []string
+		for id := range strings.FieldsSeq(members) {
+			listed = append(listed, fmt.Sprintf(`{"user_id": %q}`, id))
+		}
+		for id := range strings.FieldsSeq(authors) {
+			written = append(written, fmt.Sprintf(`{"type": "MESG", "message_id": %d, "channel_url": %q, "message": %[2]q,
+				"created_at": 1709544600000, "user": {"user_id": %q}}`, len(written)+1, url, id))
+		}
+		return fmt.Sprintf(`{"channel": {"channel_url": %q, "is_distinct": true, "member_count": %d, "members": [%s]},
+			"messages": [%s]}`, url, len(listed), strings.Join(listed, ","), strings.Join(written, ","))
+	}
+	files := sourcetest.Files("1.json", room("left", "ann", "ben"), "2.json", room("group", "ann cy", "dan"),
+		"3.json", room("pair", "ann cy", "cy"), "4.json", room("bot", "ann eve", "bot"), "5.json", room("alone", "ann", "ann"))
+	channels := map[string]string{}
+	for record, err := range Read(files, ".", nil) {
+		require.NoError(t, cmp.Or(err, record.Err))
+		if record.Line.Payload != nil {
+			channels[string(record.Line.Payload)] = record.Line.Channel
+		}
+	}
+	assert.Equal(t, map[string]string{
+		`{"text":"left"}`: "chat:dm:ann:ben", `{"text":"group"}`: "chat:sendbird:group", `{"text":"pair"}`: "chat:dm:ann:cy",
+		`{"text":"bot"}`: "chat:dm:ann:eve", `{"text":"alone"}`: "chat:sendbird:alone",
+	}, channels)
 }
 
 func TestErrorsNameTheCause(t *testing.T) {

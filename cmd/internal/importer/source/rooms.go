@@ -52,9 +52,10 @@ type room struct {
 	Room
 	where   string
 	members map[string]*member
-	// listed has the ids that are in all of the newest complete lists, which are from listedAt.
-	listed   map[string]bool
-	listedAt time.Time
+	// listed has the ids that are in all complete lists, and is nil without one.
+	listed map[string]bool
+	// authors and pair are only for a direct room: see direct.go.
+	authors, pair []string
 
 	// These are set at the first use. readers is sorted by ReadAt.
 	channel string
@@ -77,7 +78,8 @@ type position struct {
 	at time.Time
 }
 
-// Room adds a description of a room. Somebody whom a newer one doesn't list is no member.
+// Room adds a description of a room. Somebody whom another one doesn't list is no member: exports
+// have no reliable date, so that may be the newer one.
 func (c *Chat) Room(where string, described Room) {
 	r := c.rooms[described.ID]
 	if r == nil {
@@ -89,12 +91,12 @@ func (c *Chat) Room(where string, described Room) {
 	listed := map[string]bool{}
 	for _, m := range described.Members {
 		r.add(m, described.AsOf)
-		if r.listed == nil || r.listed[m.ID] || described.AsOf.After(r.listedAt) {
+		if r.listed == nil || r.listed[m.ID] {
 			listed[m.ID] = true
 		}
 	}
-	if described.Complete && !described.AsOf.Before(r.listedAt) {
-		r.listed, r.listedAt = listed, described.AsOf
+	if described.Complete {
+		r.listed = listed
 	}
 	if !described.AsOf.Before(r.AsOf) {
 		described.Members = nil
@@ -125,9 +127,8 @@ func (r *room) add(m Member, asOf time.Time) {
 	older, newer := known.Member, m
 	if asOf.Before(known.asOf) {
 		older, newer, asOf = newer, older, known.asOf
-	} else if asOf.Equal(known.asOf) {
-		newer.LeftOut = cmp.Or(newer.LeftOut, older.LeftOut)
 	}
+	newer.LeftOut = cmp.Or(newer.LeftOut, older.LeftOut)
 	newer.Role, newer.Since = cmp.Or(newer.Role, older.Role), cmp.Or(newer.Since, older.Since)
 	newer.ReadAt, newer.HiddenUntil = later(newer.ReadAt, older.ReadAt), later(newer.HiddenUntil, older.HiddenUntil)
 	known.Member, known.asOf = newer, asOf
@@ -144,8 +145,8 @@ func later(a, b time.Time) time.Time {
 func (r *room) current() []*member {
 	var list []*member
 	for _, id := range slices.Sorted(maps.Keys(r.members)) {
-		if m := r.members[id]; r.listed == nil || r.listed[id] || m.asOf.After(r.listedAt) {
-			list = append(list, m)
+		if r.listed == nil || r.listed[id] {
+			list = append(list, r.members[id])
 		}
 	}
 	return list
@@ -160,13 +161,11 @@ func (c *Chat) open(id string) (*room, error) {
 	if r.channel != "" || r.err != nil {
 		return r, r.err
 	}
-	var pair []string
-	members := r.current()
-	if r.Direct && len(members) == 2 {
-		pair = []string{members[0].ID, members[1].ID}
+	if !c.hasPairs {
+		c.findPairs()
 	}
-	r.channel, r.err = c.ids.Room(strings.ToLower(c.vendor), id, pair...)
-	r.readers = slices.DeleteFunc(members, func(m *member) bool { return m.ReadAt.IsZero() })
+	r.channel, r.err = c.ids.Room(strings.ToLower(c.vendor), id, r.pair...)
+	r.readers = slices.DeleteFunc(r.current(), func(m *member) bool { return m.ReadAt.IsZero() })
 	slices.SortStableFunc(r.readers, func(a, b *member) int { return a.ReadAt.Compare(b.ReadAt) })
 	return r, r.err
 }
@@ -202,6 +201,9 @@ func (c *Chat) finishRoom(r *room) {
 		r.readers[i].read = cmp.Or(r.readers[i].read, r.readers[i-1].read)
 	}
 	members := r.current()
+	for range len(r.members) - len(members) {
+		c.LeaveOut(r.where, "members whom only some exports list (to add the new ones, import the latest export alone)")
+	}
 	for _, m := range members {
 		if m.LeftOut != "" {
 			c.LeaveOut(r.where, m.LeftOut)

@@ -33,9 +33,11 @@ func (v version) replaces(old version) bool {
 // Messages calls read, which must add all messages. If several files describe a room, they may be
 // exports from different days that overlap. It then calls read up to twice before, to choose one
 // version of each message, so that a deleted one stays deleted. It remembers only the overlap.
+// The names of direct rooms can also need a first call.
 func (c *Chat) Messages(read func() error) error {
-	for _, survey := range []func(*room, Message){c.measure, c.choose} {
-		if !c.mayOverlap {
+	needsAuthors := c.findPairs()
+	for i, survey := range []func(*room, Message){c.measure, c.choose} {
+		if !c.mayOverlap && (i > 0 || !needsAuthors) {
 			break
 		}
 		c.survey = survey
@@ -45,10 +47,15 @@ func (c *Chat) Messages(read func() error) error {
 			return err
 		}
 	}
+	c.findPairs()
 	return read()
 }
 
 func (c *Chat) measure(r *room, m Message) {
+	r.noteAuthor(m.Author.ID)
+	if !c.mayOverlap {
+		return
+	}
 	last := len(r.periods) - 1
 	if last < 0 || r.periods[last].file != c.file {
 		r.periods = append(r.periods, period{c.file, m.At, m.At})
