@@ -21,6 +21,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/rawjson"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/portable"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // downloads is how many messages' files are downloaded at a time.
@@ -103,7 +104,7 @@ func (s *fileSaver) saveEntry(
 		if err != nil {
 			return false, fmt.Errorf("file %s of channel %q: %w", id, line.Channel, err)
 		}
-		if len(rawjson.Text(entry["name"])) == 0 {
+		if protocol.CheckFileName("name", string(rawjson.Text(entry["name"]))) != nil { // an import would refuse it
 			entry["name"] = encode(file.Name)
 		}
 		delete(entry, field.id)

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -24,6 +25,9 @@ const (
 	clockTolerance = 2 * time.Second
 	// pendingFile is the ID of a file that a dry run has not uploaded.
 	pendingFile = "pending"
+	// exportGrowth is how much an export and its import can add to a payload: each file's name, size
+	// and type. Otherwise, one member's message could make a whole export fail.
+	exportGrowth = message.MaxFiles * 2500
 )
 
 // A batch has the rows for the lines of a request.
@@ -128,13 +132,17 @@ func compact(value json.RawMessage) string {
 }
 
 func (b *batch) checkMessage(line *portable.Line) error {
+	limit := b.opts.PayloadBytes
+	if strings.HasPrefix(line.ID, portable.OwnID) {
+		limit += exportGrowth
+	}
 	switch keep := b.opts.History.Keep(line.Channel); {
 	case keep == 0:
 		return fmt.Errorf("channel %q is not kept: it requires a history rule with keep", line.Channel)
 	case b.now.Sub(line.At) > keep:
 		return fmt.Errorf("at is %s, so keep would delete the message: must be after %s, unless you raise keep for %q",
 			line.At.Format(time.RFC3339), b.now.Add(-keep).UTC().Format(time.RFC3339), line.Channel)
-	case len(line.Payload) > b.opts.PayloadBytes:
+	case len(line.Payload) > limit:
 		return fmt.Errorf("payload has %d bytes, over the limit of %d (capacity.messageBytes)",
 			len(line.Payload), b.opts.PayloadBytes)
 	}
