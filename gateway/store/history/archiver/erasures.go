@@ -61,6 +61,9 @@ func (a *Archiver) eraseAgain(ctx context.Context, member string, until time.Tim
 	if err := a.cfg.DB.Erase(ctx, member, nil); err != nil {
 		return err
 	}
+	if err := a.cfg.DB.NoteErasedMessages(ctx, member, until); err != nil {
+		return err
+	}
 	if err := a.cfg.DB.NoteErasure(ctx, member, until); err != nil {
 		return err
 	}
