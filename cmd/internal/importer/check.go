@@ -40,24 +40,21 @@ func (x *extremes) add(e *entry, line *portable.Line) {
 	}
 }
 
-// checkAtGateway asks the gateway about each line that it may refuse, or may have already.
-func (j *job) checkAtGateway(ctx context.Context, x *extremes) error {
-	var doubtful map[string]bool
-	if !j.DryRun {
-		var err error
-		if doubtful, err = j.doubtfulRooms(ctx, x); err != nil {
-			return err
-		}
-	}
-	j.progress.begin("Checking", 0)
+// checkAtGateway asks the gateway about each line that it may refuse, or may have already. It only
+// takes the lines with an about, or only the others.
+func (j *job) checkAtGateway(ctx context.Context, doubtful map[string]bool, hasAbout bool) error {
 	isDue := func(e *entry) bool {
-		return (j.DryRun || e.kind != portable.Message || e.hasFiles || doubtful[e.channel]) && !j.settled.has(e.position)
+		mayFail := j.DryRun || e.kind != portable.Message || e.hasFiles || doubtful[e.channel]
+		return mayFail && j.threads.related.has(e.position) == hasAbout && !j.settled.has(e.position)
 	}
 	return j.inBatches(ctx, isDue, j.checkBatch)
 }
 
 // doubtfulRooms returns the channels of which the gateway would not import all extremes.
 func (j *job) doubtfulRooms(ctx context.Context, x *extremes) (map[string]bool, error) {
+	if j.DryRun { // it asks about all lines
+		return map[string]bool{}, nil
+	}
 	var samples positions
 	for _, room := range x.rooms {
 		for _, sample := range room {
@@ -81,7 +78,7 @@ func (j *job) doubtfulRooms(ctx context.Context, x *extremes) (map[string]bool, 
 }
 
 func (j *job) checkBatch(ctx context.Context, b batch) error {
-	j.detach(b)
+	j.threads.adjust(b)
 	if err := j.files.rewriteAll(ctx, b, j.files.inspect); err != nil {
 		return err
 	}
@@ -94,10 +91,19 @@ func (j *job) checkBatch(ctx context.Context, b batch) error {
 		}
 	}
 	for i := range b {
-		// A read position can still move once its message is there.
-		b[i].exists = b[i].exists && (j.DryRun || b[i].kind != portable.Membership)
-		if !b[i].isAccepted() {
-			j.settled.add(b[i].position)
+		it := &b[i]
+		switch {
+		case it.refusal != "":
+			j.refused.add(it.position)
+		case !it.exists || j.DryRun:
+		case it.kind == portable.Membership: // its read position can still move once its message is there
+			it.exists = false
+		case j.threads.named.has(it.position):
+			it.exists = false
+			j.threads.placeOnly.add(it.position)
+		}
+		if !it.isAccepted() {
+			j.settled.add(it.position)
 		}
 	}
 	j.report.add(b, j.DryRun)

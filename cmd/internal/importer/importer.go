@@ -2,9 +2,9 @@
 // of it, and only then sends it to a gateway.
 //
 // Files: input.go, text.go and read.go read the input, spool.go holds it, ledger.go and
-// references.go compare its ids, check.go asks the gateway what it would refuse, batches.go makes
-// the requests, files.go, transfer.go and download.go bring files along, and report.go and
-// progress.go print.
+// references.go compare its ids, threads.go keeps replies visible, check.go asks the gateway what
+// it would refuse, batches.go makes the requests, files.go, transfer.go and download.go bring files
+// along, and report.go and progress.go print.
 package importer
 
 import (
@@ -23,7 +23,7 @@ import (
 type Options struct {
 	Gateway           *apiclient.Client
 	DryRun, SkipWrong bool
-	// DetachReplies imports a reply to a message that does not exist as an ordinary message.
+	// DetachReplies imports a reply to a missing message or to a reply as an ordinary message.
 	DetachReplies bool
 	// Downloads fetches the files that have an address. If it is nil, they are left out.
 	Downloads http.RoundTripper
@@ -41,8 +41,9 @@ type job struct {
 	spool    *spool
 	report   report
 	progress progress
-	// settled are the entries that need not be written, and detached those that lose their about.
-	settled, detached positions
+	// settled are the entries that need not be written, and refused those that the gateway would not take.
+	settled, refused positions
+	threads          threads
 }
 
 // Run imports the input, and prints the result. It returns an error if the import is incomplete,
@@ -115,6 +116,7 @@ func (j *job) check(ctx context.Context, input *Input) error {
 	var rooms extremes
 	err = j.read(ctx, input, func(e *entry, line *portable.Line) error {
 		rooms.add(e, line)
+		j.threads.add(e, line)
 		return ids.add(e, line)
 	})
 	if err != nil {
@@ -123,7 +125,19 @@ func (j *job) check(ctx context.Context, input *Input) error {
 	if err := j.checkReferences(ctx, ids); err != nil {
 		return err
 	}
-	return j.checkAtGateway(ctx, &rooms)
+	doubtful, err := j.doubtfulRooms(ctx, &rooms)
+	if err != nil {
+		return err
+	}
+	// Whether a reply is wrong depends on whether the gateway takes the start of its thread.
+	j.progress.begin("Checking", 0)
+	if err := j.checkAtGateway(ctx, doubtful, false); err != nil {
+		return err
+	}
+	if err := j.checkThreads(ctx, ids); err != nil {
+		return err
+	}
+	return j.checkAtGateway(ctx, doubtful, true)
 }
 
 // write sends the memberships last, because their read positions need the messages.
@@ -141,7 +155,7 @@ func (j *job) write(ctx context.Context) error {
 }
 
 func (j *job) writeBatch(ctx context.Context, b batch) error {
-	j.detach(b)
+	j.threads.adjust(b)
 	if err := j.files.rewriteAll(ctx, b, j.files.upload); err != nil {
 		return err
 	}

@@ -168,3 +168,32 @@ func TestAnInterruptedImportContinues(t *testing.T) {
 		require.Equal(t, strconv.Itoa(messages-1000+i), text)
 	}
 }
+
+func TestNoImportedReplyIsHidden(t *testing.T) {
+	w := newWorld(t)
+	lines := []string{
+		said("start"), said("reply", `"about":"start"`), said("nested", `"about":"reply"`),
+		said("like", `"about":"reply"`, `"type":"reaction"`),
+		said("huge", `"payload":{"text":"`+strings.Repeat("x", 100_000)+`"}`), said("orphan", `"about":"huge"`),
+	}
+	out, err := w.run(Options{}, lines...)
+	require.ErrorContains(t, err, "3 wrong lines")
+	require.Contains(t, out, `line 3: about is "reply", which is a reply itself`)
+	require.Contains(t, out, `line 6: about is "huge": must be a message`)
+	w.must(Options{SkipWrong: true, DetachReplies: true}, lines...)
+	require.Equal(t, []string{"start", "nested", "orphan"}, w.texts("chat:1", "related=0"))
+	require.Equal(t, []string{portable.MID("chat:1", "reply")},
+		w.db.SQL("SELECT payload ->> 'quote' FROM starling.messages WHERE payload ->> 'text' = 'nested'"))
+}
+
+func TestRepliesToADeletedPersonKeepTheirThread(t *testing.T) {
+	w := newWorld(t)
+	require.NoError(t, w.client.Do(t.Context(), http.MethodDelete, "v1/members/cleo", nil, new(any)))
+	writeFile(t, w.folder, "a.txt", "hers")
+	w.must(Options{}, said("question", `"from":"cleo"`), said("answer", `"about":"question"`),
+		said("file", `"from":"cleo"`, `"payload":{"text":"file","files":[{"path":"a.txt"}]}`), said("thanks", `"about":"file"`))
+	require.Equal(t, []string{"", ""}, w.texts("chat:1", "related=0&deleted=true"))
+	require.Equal(t, []string{"answer"}, w.texts("chat:1", "about="+portable.MID("chat:1", "question")))
+	require.Empty(t, w.db.SQL("SELECT mid FROM starling.messages WHERE sender = 'cleo'"))
+	require.Equal(t, "0", w.rows("files"))
+}

@@ -76,7 +76,7 @@ type Verdict uint8
 const (
 	// Written rows are added or, for memberships, updated.
 	Written Verdict = iota
-	// Skipped rows are stored already, or were removed.
+	// Skipped rows are stored already, or were removed. An erased member's message gets a placeholder.
 	Skipped
 	// Unfit messages are new, but in [Import.IsUnfit].
 	Unfit

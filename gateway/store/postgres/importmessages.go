@@ -42,8 +42,14 @@ func (x *messageImport) decide(removed *removals) []Verdict {
 		switch {
 		case isTaken && channel != m.Channel:
 			verdicts[i] = InOtherChannel
-		case isTaken || m.At <= max(removed.channels[m.Channel], removed.members[m.From]):
+		case isTaken || m.At <= removed.channels[m.Channel]:
 			verdicts[i] = Skipped
+		case m.At <= removed.members[m.From]:
+			verdicts[i] = Skipped
+			if !x.in.IsUnfit[i] { // others' replies need its place
+				message.Apply(m, &message.Message{Change: message.Change{Kind: message.Erase}})
+				x.channelOf[m.MID], x.added[m.MID] = m.Channel, m
+			}
 		case x.in.IsUnfit[i]:
 			verdicts[i] = Unfit
 		default:

@@ -134,6 +134,10 @@ func (t *table) message(cells []string, dates Dates) (line portable.Line, err er
 	if value(text) == "" {
 		return line, errors.New("text must not be empty")
 	}
+	if t.hasSwallowedRows(value(text), dates) {
+		return line, errors.New(`text seems to contain the following rows, because it begins with a quote ("): ` +
+			"save the file with quotes around texts")
+	}
 	line = portable.Line{
 		Kind: portable.Message, Channel: value(channel), ID: value(id), From: value(from), About: value(about),
 		Payload: object("text", t.cell(cells, text)),
@@ -145,6 +149,19 @@ func (t *table) message(cells []string, dates Dates) (line portable.Line, err er
 		return line, fmt.Errorf("at is %.60q: %w", value(at), err)
 	}
 	return line, nil
+}
+
+// hasSwallowedRows reports whether a text has a line that could be a row. Tools that separate cells
+// by tabs often write no quotes, so one that a member has typed would begin a cell of many lines.
+func (t *table) hasSwallowedRows(value string, dates Dates) bool {
+	if t.separator != '\t' {
+		return false
+	}
+	return slices.ContainsFunc(strings.Split(value, "\n")[1:], func(row string) bool {
+		cells := strings.Split(row, "\t")
+		_, err := dates.parse(t.cell(cells, at))
+		return len(cells) > slices.Max(t.places[:required]) && err == nil
+	})
 }
 
 // object returns a JSON object with one field. The value must be valid UTF-8.

@@ -65,15 +65,16 @@ func TestEveryWayToSaveATableGivesTheSameMessages(t *testing.T) {
 func TestWrongRowsAreNamed(t *testing.T) {
 	const good = "1,c,u," + when + ",\"two\nlines\"\n"
 	for text, want := range map[string]string{
-		"Title\n" + head + good + "1.23E+17,c,u," + when + ",hi": `line 5: id is "1.23E+17", a long number that a spreadsheet has rounded`,
-		head + `2,c,"1,23457E+11",` + when + ",hi":               `line 2: from is "1,23457E+11"`,
-		head + "2,c,u," + when + ",hi, you":                      "line 2: the row has 6 cells, and the header 5",
-		head + good + "(1 row)":                                  "line 4: the row has 1 cells",
-		head + "2,c,u," + when + ",":                             "line 2: text must not be empty",
-		head + good + "2,c,u," + when + ",\"open\n" + good:       "stop: line 4: a cell with a quote",
-		head + "2,c,u," + when + ",Gr\xfc\xdfe":                  "stop: line 2 is not valid UTF-8",
-		"id,room,from,time,text\n":                               "(not found: channel, at). For a vendor's export, add --from",
-		"id,channel,from,at,text,Text\n":                         `stop: line 1: the header must have only one column "text"`,
+		"Title\n" + head + good + "1.23E+17,c,u," + when + ",hi":                     `line 5: id is "1.23E+17", a long number that a spreadsheet has rounded`,
+		head + `2,c,"1,23457E+11",` + when + ",hi":                                   `line 2: from is "1,23457E+11"`,
+		head + "2,c,u," + when + ",hi, you":                                          "line 2: the row has 6 cells, and the header 5",
+		head + good + "(1 row)":                                                      "line 4: the row has 1 cells",
+		head + "2,c,u," + when + ",":                                                 "line 2: text must not be empty",
+		head + good + "2,c,u," + when + ",\"open\n" + good:                           "stop: line 4: a cell with a quote",
+		head + "2,c,u," + when + ",Gr\xfc\xdfe":                                      "stop: line 2 is not valid UTF-8",
+		strings.ReplaceAll(head+"1,c,u,"+when+",\"a\n2,c,u,"+when+",b\"", ",", "\t"): "line 2: text seems to contain the following rows",
+		"id,room,from,time,text\n":                                                   "(not found: channel, at). For a vendor's export, add --from",
+		"id,channel,from,at,text,Text\n":                                             `stop: line 1: the header must have only one column "text"`,
 	} {
 		rows := read(strings.NewReader(text), Dates{})
 		assert.Contains(t, rows[len(rows)-1], want)
