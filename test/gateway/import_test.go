@@ -249,9 +249,9 @@ func TestOpenPagesCatchUpAndTheMemoryHidesNoImportedMessage(t *testing.T) {
 		r.add("chat:1", "ann")
 		r.add("chat:2", "ann")
 		first := r.write("chat:1", "", text("first"))
-		between, second := r.afterLive(), ""
+		between := r.afterLive()
 		eventually(t, func() bool { return r.db.SQL("SELECT now() > '" + between + "'::timestamptz + '9 ms'")[0] == "t" }, "time")
-		second = r.write("chat:1", "", text("second"))
+		second := r.write("chat:1", "", text("second"))
 		page, inbox := &recorder{peer: r.elsewhere("ann")}, &recorder{peer: r.elsewhere("ann")}
 		page.ask("join", `{"channel":"chat:1"}`)
 		asleep := r.elsewhere("ann").ask("join", `{"channel":"chat:2"}`).get(t, "offset")

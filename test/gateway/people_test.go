@@ -60,7 +60,7 @@ func TestDeletedMemberIsInNoTable(t *testing.T) {
 	r.gws[0].retried("POST", "/v1/members/"+cleo+"/read",
 		fmt.Sprintf(`{"channel":"chat:1","about":%q,"mid":%q}`, own, mention)).ok(new(any))
 	result[any](t, p.ask("edit", `{"channel":"chat:1","mid":%q,"payload":{"text":"hello!"}}`, his))
-	r.db.SQL(`INSERT INTO starling.notices VALUES ('chat:1', '` + cleo + `', now(), now(), now() + interval '1 day');
+	r.db.SQL(`INSERT INTO starling.notices VALUES ('chat:1', '` + cleo + `', now() - interval '1 s', now(), now() + interval '1 day');
 		INSERT INTO starling.webhook_events (events) VALUES ('[{"id":"1","member":"` + cleo + `"}, {"id":"2","member":"ben"}]')`)
 	filled := []string{
 		"changes", "files", "membership_counts", "membership_log", "memberships", "mentions", "messages", "reads",
@@ -151,8 +151,8 @@ func TestBatchOfMembershipsIsLikeSingleOnes(t *testing.T) {
 		require.Equal(t, []bool{true, false}, []bool{got.Results[0].Added, got.Results[1].Added})
 		return true
 	}, "an answer")
-	require.Equal(t, []string{"ann reader f f f", "cy member 1 f t f", "di member t f f", "ed member f t t"},
-		r.db.SQL(`SELECT concat_ws(' ', member, role, data, muted, caught_up IS NOT NULL, hidden_until IS NOT NULL)
+	require.Equal(t, []string{"ann,reader,f,f,f", "cy,member,1,f,t,f", "di,member,t,f,f", "ed,member,f,t,t"},
+		r.db.SQL(`SELECT concat_ws(',', member, role, data, muted, caught_up IS NOT NULL, hidden_until IS NOT NULL)
 			FROM starling.memberships WHERE channel = 'chat:1' ORDER BY member`))
 	require.Equal(t, []string{"997"}, r.db.SQL("SELECT count(*) FROM starling.memberships WHERE channel = 'chat:2'"))
 }

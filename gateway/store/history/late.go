@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -77,6 +79,6 @@ func (h *History) FindLost(ctx context.Context, channel, mid string) (*Lost, err
 // now, subscribers get a gap, because only a page attaches those.
 func (h *History) Restored(m *Lost) {
 	if m.hasEvents {
-		h.log.Miss([]uint64{uint64(h.cfg.Boot) ^ uint64(time.Now().UnixNano())}, "a lost message was restored")
+		h.log.Miss([]uint64{xxhash.Sum64String(m.MID)}, "a lost message was restored")
 	}
 }
