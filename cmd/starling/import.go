@@ -75,7 +75,7 @@ func newImport(std streams) *cobra.Command {
 	fs.BoolVar(&f.dryRun, "dry-run", false, "only check the input, and say what would be imported")
 	fs.BoolVar(&f.skipWrong, "skip-wrong", false,
 		"leave out the lines that are wrong and the files that can't be brought along, and import the rest")
-	fs.BoolVar(&f.detach, "detach-replies", false, "import replies to missing messages and to replies as ordinary messages")
+	fs.BoolVar(&f.detach, "detach-replies", false, "import replies that no thread would show as ordinary messages")
 	fs.StringVar(&f.from, "from", "", "the vendor whose export this is: slack, sendbird or stream")
 	fs.StringVar(&f.ids, "ids", "", "JSON file that maps the vendor's ids of users and rooms to yours")
 	fs.BoolVar(&f.downloads, "download", false, "download the files that have a public address")
