@@ -35,7 +35,7 @@ func TestTheEnvironmentComesBeforeTheFiles(t *testing.T) {
 	}
 }
 
-// A script has a response's status for each request, or 0 for a broken connection. The last repeats.
+// A script has the status for each request, or 0 for a broken connection. The last repeats.
 type script []int
 
 func (s *script) RoundTrip(*http.Request) (*http.Response, error) {

@@ -8,9 +8,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/portable"
 )
 
-// extremes has each room's oldest, newest and largest message. A gateway only refuses a valid message
-// for its room, its time, its size or its files. So if it would import these three, the others need
-// not be sent twice.
+// extremes has each room's oldest, newest and largest message. A gateway only refuses a valid
+// message for its room, its time, its size or its files. So if it would import these three, the
+// others need not be sent twice.
 type extremes struct {
 	rooms map[string]*[3]extreme
 }

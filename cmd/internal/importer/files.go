@@ -124,8 +124,8 @@ func (f *files) rewriteAll(ctx context.Context, b batch, bring bringer) error {
 	return group.Wait()
 }
 
-// rewrite brings an item's files along, and lists them by their ids. The name of one that is left out
-// is added to the text, so that readers know of it, and no message is empty.
+// rewrite brings an item's files along, and lists them by their ids. The name of one that is left
+// out is added to the text, so that readers know of it, and no message is empty.
 func (f *files) rewrite(ctx context.Context, it *item, bring bringer) error {
 	line, err := portable.Parse(it.line)
 	if err != nil {

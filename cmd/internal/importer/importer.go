@@ -41,7 +41,7 @@ type job struct {
 	spool    *spool
 	report   report
 	progress progress
-	// settled are the entries that need not be written, and refused those that the gateway would not take.
+	// settled are the entries that need not be written, and refused those that the gateway rejects.
 	settled, refused positions
 	threads          threads
 }

@@ -58,8 +58,8 @@ func scratchError(err error) error {
 	return fmt.Errorf("temporary file (TMPDIR chooses its folder): %w", err)
 }
 
-// A spool holds the entries in a temporary file. So each line is parsed once, and what is written is
-// what was checked, even if the input changes or is a pipe.
+// A spool holds the entries in a temporary file. So each line is parsed once, and what is written
+// is what was checked, even if the input changes or is a pipe.
 type spool struct {
 	scratch
 	writer  *s2.Writer

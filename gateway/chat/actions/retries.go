@@ -54,7 +54,7 @@ func (c *Client) FindFirstAttempt(m *Message, age time.Duration) *protocol.Error
 }
 
 // findInTable returns the ID of a retry's first attempt, or "" if that is not stored. first is the
-// ID that the gateway remembers for the key, if any. If that message is lost, the retry restores it.
+// ID that the gateway remembers for the key, if any. The retry restores that message if it is lost.
 func (c *Client) findInTable(m *Message, age time.Duration, first string) (mid string, _ *protocol.Error) {
 	a, member := c.actions, c.memberIn(m.Channel)
 	var failed error

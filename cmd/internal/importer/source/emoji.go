@@ -7,7 +7,7 @@ import (
 	"github.com/kyokomi/emoji/v2"
 )
 
-// presentation asks for the colorful form of a character. Keyboards add it to many emojis, or don't.
+// presentation asks for the colorful form of a character. Only some keyboards add it to emojis.
 const presentation = "\ufe0f"
 
 // Emoji returns the emoji with a name such as "tada", "flag-de" or "+1::skin-tone-3". It also
