@@ -38,12 +38,13 @@ export async function startDatabase(folder: string): Promise<Database> {
     return {
       url: `postgres://${login}@${HOST}:${settings.port}/postgres?sslmode=disable`,
       async close() {
-        worker.postMessage("close");
+        // Its exit can be reported together with its answer, before the code below goes on.
+        worker.off("exit", crash).postMessage("close");
         // Otherwise, the next start recovers as after a crash.
         await once(worker, "message", { signal: AbortSignal.timeout(CLOSE_MS) }).catch(() => {
           console.error(`database: ended a transaction that still ran after ${CLOSE_MS} ms`);
         });
-        await worker.off("exit", crash).terminate();
+        await worker.terminate();
         unlock();
       },
     };
