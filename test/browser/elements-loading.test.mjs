@@ -96,13 +96,14 @@ test('a popup that is first opened while its gateway is away loads when that is 
 test('pages that load while the gateway is down get their chat when it returns, and later its new script', async (t) => {
   const { member, channel } = await app.member();
   // Playwright's routes would turn the browser's cache off.
-  const line = { isDown: false, release: 1, sockets: [] };
+  const line = { isDown: false, release: 1, sockets: [], answers: {} };
   const proxy = createServer(async ({ url }, response) => {
     if (line.isDown) return response.writeHead(502, { 'access-control-allow-origin': '*' }).end();
     const answer = await fetch(app.site.cluster.origin + url);
     for (const name of ['access-control-allow-origin', 'cache-control', 'content-type']) {
       response.setHeader(name, answer.headers.get(name) ?? '');
     }
+    line.answers[url] = (line.answers[url] ?? 0) + 1;
     return response.end(`${await answer.text()};globalThis.release ??= ${line.release}`);
   }).on('upgrade', ({ url, headers }, socket) => {
     if (line.isDown) return socket.destroy();
@@ -124,6 +125,8 @@ test('pages that load while the gateway is down get their chat when it returns, 
     await Promise.all([tab.waitForResponse((answer) => answer.request().method() === 'HEAD'), tab.goto(page.url())]);
     return tab;
   }
+  // Each file is loaded, checked and refreshed. An error between the last two would replace the stored one.
+  await until(() => Object.values(line.answers), (counts) => counts.every((n) => n >= 3), 'the refreshed files');
   line.isDown = true;
   await (await load()).close();
   const tab = await load();
