@@ -23,7 +23,7 @@ import (
 type Options struct {
 	Gateway           *apiclient.Client
 	DryRun, SkipWrong bool
-	// DetachReplies imports a reply to a missing message or to a reply as an ordinary message.
+	// DetachReplies imports the replies that no thread would show as ordinary messages.
 	DetachReplies bool
 	// Downloads fetches the files that have an address. If it is nil, they are left out.
 	Downloads http.RoundTripper

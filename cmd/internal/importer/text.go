@@ -18,7 +18,7 @@ import (
 	"github.com/starling-realtime/starling/cmd/internal/importer/table"
 )
 
-// headBytes is how much of a text decides what it is.
+// headBytes is how much of a file is read to detect its format.
 const headBytes = 64 << 10
 
 const byteOrderMark = "\ufeff"

@@ -75,8 +75,8 @@ func (h *History) FindLost(ctx context.Context, channel, mid string) (*Lost, err
 	return &Lost{mid, hasEvents}, nil
 }
 
-// Restored records that a lost message was published again. If events about it are older than it is
-// now, subscribers get a gap, because only a page attaches those.
+// Restored records that a lost message was published again. If it already has reactions or replies,
+// subscribers get a gap, because only a page attaches those.
 func (h *History) Restored(m *Lost) {
 	if m.hasEvents {
 		h.log.Miss([]uint64{xxhash.Sum64String(m.MID)}, "a lost message was restored")

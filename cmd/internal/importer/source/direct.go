@@ -9,7 +9,7 @@ import (
 // A direct room is named after its two people. That name must be the same in a later export, also
 // if one of them has left, and only one room may get it.
 
-// A claim is how sure it is that a room is the direct room of a pair. Lower ones win.
+// A claim ranks the rooms that could be a pair's direct room. The lowest one gets the name.
 type claim int
 
 const (
@@ -27,13 +27,15 @@ func (r *room) noteAuthor(id string) {
 
 // people returns the sorted ids of a direct room's two people, or nil.
 func (r *room) people() (pair []string, _ claim) {
+	if !r.Direct || r.LeftOut != "" {
+		return nil, 0
+	}
 	var members []string
 	for _, m := range r.current() {
 		members = append(members, m.ID)
 	}
 	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(members, r.authors))))
 	switch {
-	case !r.Direct || r.LeftOut != "":
 	case len(members) == 2 && len(all) == 2:
 		return members, onlyTheirs
 	case len(members) == 2:
