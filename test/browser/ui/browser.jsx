@@ -1,3 +1,4 @@
+import './lean-react.js';
 import { version } from 'react';
 import { hydrateRoot } from 'react-dom/client';
 import { createApp } from './App.jsx';

@@ -1,0 +1,9 @@
+// Turns off what React only records for the developer tools: a stack for each element, and a
+// timeline. They are very slow while a test is attached. StrictMode and the warnings stay.
+
+import React from 'react';
+
+// React 18 has neither.
+const internals = React.__CLIENT_INTERNALS_DO_NOT_USE_OR_WARN_USERS_THEY_CANNOT_UPGRADE ?? {};
+Object.defineProperty(internals, 'recentlyCreatedOwnerStacks', { get: () => Infinity, set() {} });
+Object.assign(console, { timeStamp: undefined });
