@@ -207,7 +207,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     return this.#pages._loadOlder();
   }
 
-  /** Loads newer messages, if there are any. If that is refused, the list goes to the latest ones. */
+  /** Loads newer messages, if there are any. If that is refused, the list is loaded again. */
   loadNewer(): Promise<void> {
     return this.#pages._loadNewer();
   }

@@ -129,6 +129,43 @@ test("a list that starts anew drops old messages again, and can load them", asyn
   assert.deepEqual([list.items.length, list.more], [6, false]);
 });
 
+for (const [how, end] of [["is refused", ({ refuse }) => refuse("not_found")], ["is empty", ({ answer }) => answer([])]]) {
+  test(`a reader keeps their place if the page before a lost message ${how}`, async (t) => {
+    const steps = await opened(t, { limit: 2 });
+    const { list, conn, answer, frame } = steps;
+    await answer([2, 3], true);
+    await frame("gap");
+    await answer([5, 6], true);
+    assert.deepEqual([await end(steps), list.loading], ["2 3 5 6", true]);
+    assert.equal(conn.last("history").payload.before, undefined);
+    assert.deepEqual([await answer([2, 3, 4, 6], true), list.more, list.loading], ["2 3 4 6", true, false]);
+
+    await frame("gap");
+    for (const page of [[8, 9], [9, 10]]) {
+      await answer(page, true);
+      await end(steps);
+    }
+    assert.deepEqual([list.more, list.loading], [false, false], "it only begins again once");
+  });
+}
+
+for (const how of ["a gap", "loadNewer"]) {
+  test(`a reader at a link keeps their place if ${how} finds their newest message lost`, async (t) => {
+    const { list, room, conn, tick, answer, refuse, frame } = await opened(t, { limit: 2, around: "m-2" });
+    t.mock.getter(room, "isKept", () => true);
+    conn.reply(conn.last("history"), { messages: [2, 3].map(message), more: true, newer: true });
+    await tick();
+    if (how === "a gap") await frame("gap");
+    else void list.loadNewer();
+    await tick();
+    if (how === "loadNewer") await refuse("not_found");
+    assert.equal(conn.last("history").payload.around, "m-3");
+    await refuse("not_found");
+    await answer([6, 7], true);
+    assert.deepEqual([await answer([1, 2, 4, 5], true), list.newer], ["2 4 5 6 7", false]);
+  });
+}
+
 test("after a gap, only the page counts, and later changes apply whatever came before", async (t) => {
   const { list, answer, frame } = await opened(t);
   const edit = (n, rev, payload) => frame("starling:edited", { mid: `m-${n}`, rev, payload });

@@ -136,7 +136,7 @@ export class Pages {
 
   _loadNewer(): Promise<void> {
     const exists = this._newest !== undefined && this._isSettled;
-    return this.#turn("newer", exists, () => this.#loadNewer(), () => this._jumpToLatest());
+    return this.#turn("newer", exists, () => this.#loadNewer(), () => this._load());
   }
 
   /** Drops the oldest messages if there are many. Returns whether it did. */
@@ -168,7 +168,7 @@ export class Pages {
   }
 
   /** Replaces all messages. It loads back to first, if that is given, so that the reader keeps their place. */
-  async #reload(gap: Gap | undefined, first: Item | undefined): Promise<void> {
+  async #reload(gap: Gap | undefined, first: Item | undefined, isAgain?: boolean): Promise<void> {
     const request = (this._latest = {});
     const around = this._newest;
     this.#events._distrust();
@@ -176,7 +176,7 @@ export class Pages {
     this.#list._reloading(gap);
     this.#list._changed();
     try {
-      const beginning = await this.#loadBack(request, first, around);
+      const beginning = await this.#loadBack(request, first, around, isAgain);
       if (request !== this._latest) return undefined;
       this.#dropUnconfirmed(beginning);
     } catch (err) {
@@ -184,7 +184,8 @@ export class Pages {
       if (nameOf(err) === "TimeoutError") return this.#reload(gap, first);
       if (around && nameOf(err) === "RefusedError") {
         this.#continue({ messages: [], more: false });
-        return this.#reload(gap, undefined);
+        // In a kept channel, a failover may have lost only that message. Otherwise, the earlier ones are gone, too.
+        return this.#reload(gap, this.#channel.isKept ? first : undefined);
       }
       // Without history, there are only new messages. If the client is closed, the next join tries again.
       this._stale = nameOf(err) !== "RefusedError";
@@ -202,7 +203,9 @@ export class Pages {
    * Loads pages from the newest, or from the message around, to the one with first, unless the list would have
    * dropped that by now. If it reaches the beginning of the history, it resolves to the time of that.
    */
-  async #loadBack(request: object, first: Item | undefined, around: string | undefined): Promise<number | undefined> {
+  async #loadBack(
+    request: object, first: Item | undefined, around: string | undefined, isAgain?: boolean,
+  ): Promise<number | undefined> {
     const events = this.#events;
     const count = first ? events._rows.length : 0;
     // In whole pages, because a gateway reads equal requests of its clients once.
@@ -217,6 +220,9 @@ export class Pages {
           beginning = undefined;
           return { messages: [], more: false };
         });
+      // If a failover has lost the message `before`, the history only seems to end there. So begin again, once.
+      const isCutShort = request === this._latest && first && before && reply.messages.length === 0;
+      if (isCutShort && !isAgain) await this.#reload(undefined, first, true);
       if (request !== this._latest) return undefined;
       // The list must not grow with each gap, at either end.
       const end = first && !before ? reply.messages.findIndex(({ mid }) => mid === around) + 1 : 0;
