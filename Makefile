@@ -132,6 +132,10 @@ test-engines: ## Test the chat's main paths in several browsers (ENGINES=chromiu
 test-preact: ## Run the components' browser tests on Preact, which the elements use (needs chromium and node)
 	@cd test/browser && PREACT=1 ./run.sh ui*.test.mjs
 
+.PHONY: test-chats
+test-chats: ## Test examples/chat and examples/ai-chat in headless Chromium (needs chromium and node)
+	@CHATS=1 test/browser/run.sh
+
 .PHONY: test-next
 test-next: ## Build examples/next, and test it in headless Chromium (needs chromium and node)
 	@test/browser/run.sh next/marketplace.test.mjs

@@ -15,7 +15,7 @@ set -euo pipefail
 . hack/node.sh
 
 # The slowest packages come first, so that none of them runs alone at the end.
-PKG=${PKG:-./test/gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/... ./gateway/mesh ./...}
+PKG=${PKG:-./test/gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/chat/webhooks ./gateway/store/history/... ./gateway/mesh ./...}
 results=""
 status=0
 
@@ -37,10 +37,10 @@ record() {
 # race_works checks that the race detector works, which needs a C compiler on most platforms.
 race_works() { CGO_ENABLED=1 go test -race -run '^$' errors >/dev/null 2>&1; }
 
-# These are tested with the race detector, except for long simulations without goroutines. The
+# These are tested with the race detector, except for long tests without goroutines. The
 # nightly tests use it for all.
 raced='/starling/(client|gateway|hub|cmd/internal/localcluster|internal/lifeline)(/|$)'
-raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$'
+raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$|gateway/words$'
 
 # These run gateways in real time. They come last, one at a time and with all cores:
 # on a busy machine, gateways rightly report lost connections and expired leases.

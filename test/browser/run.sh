@@ -5,6 +5,7 @@
 #   CHROMIUM=/path/to/chromium   use this browser
 #   STARLING=/path/to/starling   test this program instead of building one
 #   SHORT=1                      only follow the guides, try the pages briefly with real gateways, and skip long tests
+#   CHATS=1                      test examples/chat and examples/ai-chat, which are left out otherwise
 #   PREACT=1                     run ui*.test.mjs on preact/compat instead of React
 #   ENGINES=webkit,firefox       run engines/*.test.mjs in these (default: chromium,webkit)
 #   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
@@ -45,7 +46,14 @@ chosen=$#
 if [ "$chosen" -eq 0 ] && [ -n "${SHORT:-}" ]; then
   set -- {cluster,echo,outbox,quickstart,tutorial}.test.mjs
 elif [ "$chosen" -eq 0 ]; then
-  set -- *.test.mjs
+  chats=() others=()
+  for file in *.test.mjs; do
+    case $file in
+      react-chat* | ai-chat*) chats+=("$file") ;;
+      *) others+=("$file") ;;
+    esac
+  done
+  if [ -n "${CHATS:-}" ]; then set -- "${chats[@]}"; else set -- "${others[@]}"; fi
 fi
 case " $* " in
   *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors) ;;
