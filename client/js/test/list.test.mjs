@@ -149,6 +149,25 @@ for (const [how, end] of [["is refused", ({ refuse }) => refuse("not_found")], [
   });
 }
 
+test("a list that may no longer read between two pages drops what it can't confirm", async (t) => {
+  const { list, answer, refuse, frame } = await opened(t, { limit: 2 });
+  await answer([2, 3], true);
+  await frame("gap");
+  await answer([5, 6], true);
+  assert.deepEqual([await refuse("forbidden"), list.more, list.loading], ["5 6", false, false]);
+});
+
+test("a closed list loads nothing after a refusal", async (t) => {
+  const { list, conn, tick, refuse } = await opened(t, { around: "m-2" });
+  conn.reply(conn.last("history"), { messages: [message(2)], more: true, newer: true });
+  await tick();
+  void list.loadNewer();
+  await tick();
+  list.close();
+  await refuse("not_found");
+  assert.equal(conn.all("history").length, 2);
+});
+
 for (const how of ["a gap", "loadNewer"]) {
   test(`a reader at a link keeps their place if ${how} finds their newest message lost`, async (t) => {
     const { list, room, conn, tick, answer, refuse, frame } = await opened(t, { limit: 2, around: "m-2" });

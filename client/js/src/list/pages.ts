@@ -136,7 +136,7 @@ export class Pages {
 
   _loadNewer(): Promise<void> {
     const exists = this._newest !== undefined && this._isSettled;
-    return this.#turn("newer", exists, () => this.#loadNewer(), () => this._load());
+    return this.#turn("newer", exists, () => this.#loadNewer(), () => this._isSettled && this._load());
   }
 
   /** Drops the oldest messages if there are many. Returns whether it did. */
@@ -218,6 +218,7 @@ export class Pages {
           // The pages so far have shown that the channel has history.
           if (!before || err.name !== "RefusedError") throw err;
           beginning = undefined;
+          isAgain ||= err.code !== "not_found"; // another attempt would be refused, too
           return { messages: [], more: false };
         });
       // If a failover has lost the message `before`, the history only seems to end there. So begin again, once.
