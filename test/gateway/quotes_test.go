@@ -106,7 +106,7 @@ func TestAQuoteShowsNothingThatTheHistoryHides(t *testing.T) {
 	r.gws[0].retried("PUT", supplier, `{"hidePast":true}`).ok(&struct{}{})
 	elsewhere, deleted, expired := r.write("chat:2", "", secret), r.write("chat:1", "", secret), r.write("chat:1", "", secret)
 	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+deleted, "").ok(&struct{}{})
-	for _, g := range r.gws { // until then, it adds the message to the rows
+	for _, g := range r.gws { // a gateway serves from memory what it thinks is unwritten
 		g.metric(`starling_archive_behind_seconds{table="messages"} 0`)
 	}
 	r.db.SQL("DELETE FROM starling.messages WHERE mid = '" + expired + "'") // the memory still has it
