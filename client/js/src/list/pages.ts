@@ -168,7 +168,7 @@ export class Pages {
   }
 
   /** Replaces all messages. It loads back to first, if that is given, so that the reader keeps their place. */
-  async #reload(gap: Gap | undefined, first: Item | undefined, isAgain?: boolean): Promise<void> {
+  async #reload(gap: Gap | undefined, first: Item | undefined, isLastTry?: boolean): Promise<void> {
     const request = (this._latest = {});
     const around = this._newest;
     this.#events._distrust();
@@ -176,7 +176,7 @@ export class Pages {
     this.#list._reloading(gap);
     this.#list._changed();
     try {
-      const beginning = await this.#loadBack(request, first, around, isAgain);
+      const beginning = await this.#loadBack(request, first, around, isLastTry);
       if (request !== this._latest) return undefined;
       this.#dropUnconfirmed(beginning);
     } catch (err) {
@@ -204,7 +204,7 @@ export class Pages {
    * dropped that by now. If it reaches the beginning of the history, it resolves to the time of that.
    */
   async #loadBack(
-    request: object, first: Item | undefined, around: string | undefined, isAgain?: boolean,
+    request: object, first: Item | undefined, around: string | undefined, isLastTry?: boolean,
   ): Promise<number | undefined> {
     const events = this.#events;
     const count = first ? events._rows.length : 0;
@@ -218,12 +218,12 @@ export class Pages {
           // The pages so far have shown that the channel has history.
           if (!before || err.name !== "RefusedError") throw err;
           beginning = undefined;
-          isAgain ||= err.code !== "not_found"; // another attempt would be refused, too
+          isLastTry ||= err.code !== "not_found"; // another attempt would be refused, too
           return { messages: [], more: false };
         });
       // If a failover has lost the message `before`, the history only seems to end there. So begin again, once.
       const isCutShort = request === this._latest && first && before && reply.messages.length === 0;
-      if (isCutShort && !isAgain) await this.#reload(undefined, first, true);
+      if (isCutShort && !isLastTry) await this.#reload(undefined, first, true);
       if (request !== this._latest) return undefined;
       // The list must not grow with each gap, at either end.
       const end = first && !before ? reply.messages.findIndex(({ mid }) => mid === around) + 1 : 0;
