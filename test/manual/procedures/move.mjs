@@ -14,7 +14,7 @@ export async function beginMove(site, start) {
   await site.sh(copy);
   await site.traffic.rounds();
   assert.deepEqual(site.traffic.failures, []);
-  site.retries = 0;
+  site.traffic.unrepeated = ["add", "remove", "upload", "download"];
   await site.sh(freeze);
   await site.database.sql("INSERT INTO orders VALUES (1); DELETE FROM orders");
   await assert.rejects(site.database.sql(`SELECT starling.add_member('${ROOM}', 'sue')`), /is moving/);
@@ -23,7 +23,7 @@ export async function beginMove(site, start) {
 
 /** Waits until the traffic's changes work again. Only those may have been refused. */
 export async function endMove(site) {
-  site.retries = undefined;
+  site.traffic.unrepeated = [];
   await site.traffic.rounds(0);
   assert.deepEqual(site.traffic.takeRefusals().filter((action) => action !== "remove"), ["add", "upload"]);
   await site.traffic.verify();

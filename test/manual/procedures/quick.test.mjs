@@ -42,7 +42,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
   test("rotate the API key fail no request of a backend in Node or Python that reads the Secret", async (t) => {
     const site = await Site.start(t);
     const [begin, , add, swap, remove] = steps("keys.md", "Other keys");
-    const status = (gateway, key) => site.backend(gateway, key).channels().then(() => 200, (error) => error.status);
+    const status = (gateway, key) => site.backend(gateway, { key }).channels().then(() => 200, (error) => error.status);
     const python = "import os, starling_backend as s; s.Backend(os.environ['URL'], os.environ['STARLING_KEY']).channels()";
     async function restartBackend() {
       site.restartBackend();
@@ -71,7 +71,7 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     async function spread(letter) {
       const [first] = site.secret.STARLING_KEY.split("\n");
       await site.sh(`kubectl patch secret chat --patch '{"stringData": {"STARLING_KEY": "${first}\\n${letter.repeat(32)}"}}'`);
-      await site.spread((gateway) => site.backend(gateway, letter.repeat(32)).channels());
+      await site.spread((gateway) => site.backend(gateway, { key: letter.repeat(32) }).channels());
     }
     await site.sh(begin + add);
     site.restartBackend();

@@ -54,8 +54,6 @@ export class Site {
   env = {};
   /** The errors of the backend's routes for checks and webhooks, and how many webhooks they have accepted. */
   routes = { errors: [], webhooks: 0 };
-  /** How often the backend repeats a request, if not as by default. */
-  retries;
   #cleanups = [() => rmSync(this.folder, { recursive: true, force: true })];
   #handlers;
 
@@ -212,8 +210,8 @@ export class Site {
   }
 
   /** Returns the backend's client for one gateway. */
-  backend(gateway = this.gateways.list[0], key = this.variables.STARLING_KEY) {
-    return new Backend({ url: gateway.url, key, retries: this.retries });
+  backend(gateway = this.gateways.list[0], { key = this.variables.STARLING_KEY, retries } = {}) {
+    return new Backend({ url: gateway.url, key, retries });
   }
 
   /** Returns a page's client, by default behind the load balancer. */

@@ -20,6 +20,8 @@ process.env.POSTGRES_BIN = NEWER_POSTGRES_BIN;
 const { startPostgres: startNewer } = await import("../../../client/js/test/lib/postgres.mjs?newer");
 const S3_KEYS = { S3_KEY_ID: "starling", S3_SECRET_KEY: "secret-of-the-bucket" };
 const NEXT_S3_KEYS = { S3_KEY_ID: "next", S3_SECRET_KEY: "next-secret-of-the-bucket" };
+// A removal is partial whenever a gateway or the database takes a second, and then needs its retry.
+const ALL_BUT_REMOVALS = ["add", "upload", "download"];
 const patch = (values) => `kubectl patch secret chat --patch '${JSON.stringify({ stringData: values })}'`;
 
 /** Resolves to whether a gateway accepts a token that is signed with a key. */
@@ -243,9 +245,9 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     const site = await Site.start(t);
     const bucket = await startS3(site);
     site.edit({ spec: bucket.spec });
-    site.retries = 0;
+    site.traffic.unrepeated = ALL_BUT_REMOVALS;
     await site.rollOut();
-    site.retries = undefined;
+    site.traffic.unrepeated = [];
     await site.traffic.rounds(0);
     // Old gateways can't read the bucket.
     assert.deepEqual(site.traffic.takeRefusals().filter((action) => action !== "download"), []);
@@ -262,11 +264,11 @@ describe("the steps to", { skip, concurrency: 3 }, () => {
     await site.sh(copy);
     await site.traffic.rounds();
     site.edit({ spec: { storage: { files: { s3: { bucket } } } } });
-    site.retries = 0;
+    site.traffic.unrepeated = ALL_BUT_REMOVALS;
     await site.rollOut();
     await site.sh(copy);
     await site.traffic.rounds(0);
-    site.retries = undefined;
+    site.traffic.unrepeated = [];
     await site.sh(`rclone delete old:${server.spec.storage.files.s3.bucket}`);
     assert.deepEqual(site.traffic.failures.splice(0).filter(({ action }) => action !== "download"), []);
     await site.traffic.verify();

@@ -15,6 +15,8 @@ const limited = (promise) => Promise.race([
 export class Traffic {
   /** What has failed, as { action, code, message }. */
   failures = [];
+  /** The actions whose requests the backend does not repeat. */
+  unrepeated = [];
   /** Whether each member is in the room, as far as gateways have confirmed that. */
   members = new Map();
   /** The text of each confirmed message and file, by id. */
@@ -70,19 +72,18 @@ export class Traffic {
   async #round(n) {
     const serving = this.#site.gateways.list.filter(({ deregistered }) => !deregistered);
     const [one, other] = [n, n + 1].map((i) => serving[i % serving.length]);
-    const [backend, second] = [one, other].map((gateway) => this.#site.backend(gateway));
     const actions = {
-      add: () => this.#change(`member-${n}`, true, (member) => backend.addMembership(ROOM, member)),
-      remove: async () => {
+      add: (backend) => this.#change(`member-${n}`, true, (member) => backend.addMembership(ROOM, member)),
+      remove: async (backend) => {
         const [leaver] = [...this.members].find(([, isIn]) => isIn) ?? [];
         if (leaver && n % 3 > 0) await this.#change(leaver, false, (member) => backend.removeMembership(ROOM, member));
       },
-      upload: async () => {
+      upload: async (backend, second) => {
         const file = await backend.upload(ROOM, Buffer.from(`file ${n}`), { name: "a.txt" });
         await second.publish(ROOM, { type: "file", payload: { files: [file] } });
         this.files.set(file.id, `file ${n}`);
       },
-      download: async () => {
+      download: async (backend, second) => {
         const last = [...this.files].at(-1);
         if (last) await this.#download(n % 4 < 2 ? backend : second, ...last);
       },
@@ -100,9 +101,11 @@ export class Traffic {
         }
       },
     };
-    await Promise.all(Object.entries(actions).map(([action, act]) => limited(act()).catch(({ code, message }) => {
-      this.failures.push({ action, code, message });
-    })));
+    await Promise.all(Object.entries(actions).map(([action, act]) => {
+      const retries = this.unrepeated.includes(action) ? 0 : undefined;
+      const backends = [one, other].map((gateway) => this.#site.backend(gateway, { retries }));
+      return limited(act(...backends)).catch(({ code, message }) => this.failures.push({ action, code, message }));
+    }));
   }
 
   /** After an error, the change may or may not have happened. */
