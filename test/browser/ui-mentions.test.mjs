@@ -155,6 +155,8 @@ test('a room alone leads to each thread with a mention, and reading clears them 
     await button(page, left > 1 ? `${left} threads with news for you` : 'A thread with news for you').click();
     await counts('rae', left - 1);
     await button(page, 'Close the thread').click();
+    // Until the focus is back, the button leaves out this thread, although the inbox may still list it.
+    await page.locator('.st-main:focus-within').waitFor();
   }
   await gone(page.locator('.st-at, .st-for-you').first());
 });
