@@ -116,5 +116,5 @@ mark_generated() {
 # is the newest commit that test/compat counts as released.
 previous_release() {
   local commit=${PREVIOUS:-$(git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)}
-  echo "${commit:-ed88f1f273a7edb800eb901818142ad4a6dbdfb3}"
+  echo "${commit:-0841959b690b1ac1ea037b6bd76a60dee258274b}"
 }

@@ -1,7 +1,7 @@
 // The ways to load the elements: from gateways, also during a rollout, and with a bundler.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -10,6 +10,7 @@ import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import vue from '@vitejs/plugin-vue';
 import { build } from 'vite';
+import { NEEDS_RELEASE, releasedFile } from '../../client/js/test/lib/release.mjs';
 import { compile } from './elements/node_modules/svelte/src/compiler/index.js';
 import { OUT, until } from './lib/browser.mjs';
 import { badge, connections, emitted, useApp } from './lib/elements-site.mjs';
@@ -28,26 +29,20 @@ for (const [name, folder] of Object.entries({ ui: 'ui', client: 'js' })) {
   for (const file of ['dist', 'package.json']) cpSync(`${ROOT}client/${folder}/${file}`, `${to}/${file}`, { recursive: true });
 }
 
-test('a badge or a closed popup loads at most 45 kB, and a chat 174 kB', async (t) => {
+test('a badge or a closed popup loads at most 47 kB, and a chat 176 kB', async (t) => {
   const sizes = {};
   for (const name of ['', '/chat', '/ar', '/emojis', '/photo']) {
     sizes[name || 'first'] = gzipSync(await (await fetch(app.script.replace('.js', `${name}.js`))).text()).length;
   }
   t.diagnostic(JSON.stringify(sizes));
-  assert.ok(sizes.first <= 45_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 174_000, JSON.stringify(sizes));
+  assert.ok(sizes.first <= 47_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 176_000, JSON.stringify(sizes));
 });
 
-/** Returns a file of the latest release. */
-function released(path) {
-  const run = (program, ...args) => execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
-  return run('git', 'show', `${run('bash', '-c', '. hack/lib.sh && previous_release')}:${ASSETS}${path}`);
-}
-
-for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the later files', /starling-ui\//]]) {
-  test(`during a rollout, ${name} can come from the previous release`, async () => {
+for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the later files', /starling-ui(\/|\.js\?)/]]) {
+  test(`during a rollout, ${name} can come from the previous release`, NEEDS_RELEASE, async () => {
     const { member, channel } = await app.member();
     const prepare = (page) => page.route(pattern, (route) => route.fulfill({
-      body: released(new URL(route.request().url()).pathname), contentType: 'text/javascript',
+      body: releasedFile(ASSETS + new URL(route.request().url()).pathname), contentType: 'text/javascript',
       headers: { 'access-control-allow-origin': '*' },
     }));
     const page = await app.open(member, popup(''), { prepare, lang: 'de' });
@@ -61,6 +56,7 @@ for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the late
     await message(page, 'Hallo 🎉').getByRole('img', { name: 'ui-room.png' }).waitFor();
     assert.equal((await emitted(page, 'sent')).channel, channel);
     await gone(page.getByRole('img', { name: /ungelesen/ }));
+    await connections(page, 2); // The chat's file has a client of its own build.
     await app.call(page, 'signOut');
     await connections(page, 0);
   });

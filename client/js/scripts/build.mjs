@@ -8,6 +8,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { define } from "./build-id.mjs";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
@@ -19,7 +20,7 @@ const path = (name) => fileURLToPath(new URL(name, root));
 const DEMO = "../../gateway/ops/demo/assets/";
 const isForDemo = process.argv.includes("--demo");
 
-const common = { target: "es2022", logLevel: "warning", absWorkingDir: path(".") };
+const common = { target: "es2022", logLevel: "warning", absWorkingDir: path("."), define };
 const bundled = {
   ...common, bundle: true, sourcemap: true,
   // ai-sdk must share the context of the hooks.

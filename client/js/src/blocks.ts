@@ -8,7 +8,7 @@ import type { Block, PageOptions, Status } from "./base/types.js";
 import { fieldsOf, listOf } from "./cache/cache.js";
 import { keep } from "./cache/keeper.js";
 import type { Starling } from "./connection/starling.js";
-import { blockedOf, blockStateOf, offersBlocks, setBlocked } from "./rooms/blocked.js";
+import { blockedOf, blockStateOf, setBlocked } from "./rooms/blocked.js";
 import { Paged } from "./rooms/paged.js";
 
 export type { Block };
@@ -43,7 +43,7 @@ export class Blocks extends Paged<Block> {
         if (Array.isArray(stored)) state.blocks ??= new Map();
         this._restore(blocks.map((block) => [block.member, block]));
       },
-      write: (cache) => this._isLoaded && offersBlocks(client) && cache.writeBlocks(this.entries),
+      write: (cache) => this._isLoaded && client.offers("blocks") && cache.writeBlocks(this.entries),
     });
     this._ends.push(
       keeper.close,
@@ -68,7 +68,7 @@ export class Blocks extends Paged<Block> {
 
   /** @internal */
   async _page(options: PageOptions): Promise<[[string, Block][], string | undefined]> {
-    if (!offersBlocks(this.#client)) return [[], undefined];
+    if (!this.#client.offers("blocks")) return [[], undefined];
     const { blocks, next } = await this.#client.blocks(options);
     return [blocks.map((block) => [block.member, block]), next];
   }

@@ -11,9 +11,11 @@ import type { MessageList } from "./messages.js";
 import { shared } from "./base/shared.js";
 import type { Device } from "./connection/device.js";
 import type { Identity } from "./connection/identity.js";
+import type { Setup } from "./follower/contract.js";
 import type { Starling } from "./connection/starling.js";
 
 // Only for @starling/ui, which needs the client of its own release. It can change.
+export { BUILD } from "./base/build.js";
 export { isInFront, onFront } from "./base/front.js";
 export { type Cache, fitting, hasStorage, LIMITS } from "./cache/cache.js";
 export { keep } from "./cache/keeper.js";
@@ -23,6 +25,7 @@ export { ABSENCE_MS, WAITING } from "./connection/device.js";
 export type { Author } from "./connection/identity.js";
 export { onReturn } from "./connection/tabs.js";
 export { subjectOf } from "./connection/token.js";
+export { createFollower } from "./follower/follower.js";
 export { awaitsBlocks, followBlocks, holdBlocks } from "./hooks/blocks.js";
 export { hold } from "./hooks/hold.js";
 export { type Outbox, type OutboxEvents, type OutboxItem, outboxOf } from "./list/outbox.js";
@@ -35,6 +38,8 @@ export type { ChannelHandle, RoomHandle };
 export interface Internals {
   getIdentity(): Identity;
   getDevice(): Device;
+  getSetup(): Setup;
+  readonly asking: boolean;
   expect(member: string | undefined): void;
   recheck(): void;
 }

@@ -273,35 +273,13 @@ test("only the user repeats a message whose answer was lost if the channel is no
   assert.deepEqual([tab.gateway.stored, list.items.at(-1).unconfirmed], [inRoom("two", "one"), undefined]);
 });
 
-test("a late retry is not sent through a client that can't mark it", async (t) => {
+test("a page confirms a message that is too old for a retry", async (t) => {
   const tab = openTab(t);
-  const { say, list, room } = await open(tab);
-  const publish = room.publish.bind(room);
-  Object.defineProperties(room, {
-    isKept: { value: undefined },
-    publish: {
-      value: (type, payload, options) => {
-        delete options.progress.triedAt;
-        return publish(type, payload, options);
-      },
-    },
-  });
-  await lose(tab, "dead", () => say("one"));
-  await tab.tick(HOUR);
-  await online(tab);
-  assert.deepEqual([shown(list), tab.gateway.stored], [["one failed"], []]);
-});
-
-test("a page confirms a message, also through a client that does not know keys", async (t) => {
-  const tab = openTab(t);
+  tab.gateway.isKept = false;
   const { say } = await open(tab);
   await lose(tab, "deaf", () => say("one"));
   await tab.tick(HOUR);
-  const { list, room } = await open(tab);
-  Object.defineProperties(room, {
-    isKept: { value: undefined },
-    history: { value: (options) => room.request("history", options) },
-  });
+  const { list } = await open(tab);
   await online(tab);
   assert.deepEqual([shown(list), tab.gateway.stored], [["one sent"], inRoom("one")]);
 });

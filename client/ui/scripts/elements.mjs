@@ -4,6 +4,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { build } from "esbuild";
+import { define } from "../../js/scripts/build-id.mjs";
 
 const BANNER = `// Code generated from client/ui by make js. DO NOT EDIT.
 /*! Starling: Apache-2.0. Preact: MIT, (c) Jason Miller. gemoji: MIT, (c) Titus Wormer. */`;
@@ -54,10 +55,11 @@ const silent = {
 export async function buildElements(outdir, { isServed }) {
   const importer = isServed ? "importFile" : "import";
   const refresh = { entryPoints: [resolve("src/elements/refresh.ts")], minify: true, format: "esm", write: false };
-  const footer = { js: isServed ? (await build(refresh)).outputFiles[0].text.trim() : "" };
+  // It comes first, so that a stored file is also replaced if it fails to run.
+  const banner = { js: isServed ? `${BANNER}\n${(await build(refresh)).outputFiles[0].text.trim()}` : BANNER };
   const common = {
     absWorkingDir: process.cwd(), bundle: true, minify: true, format: "esm", target: "es2022", charset: "utf8",
-    alias: { react: "preact/compat", "react-dom": "preact/compat" }, banner: { js: BANNER }, footer,
+    alias: { react: "preact/compat", "react-dom": "preact/compat" }, banner, define,
     inject: isServed ? ["src/elements/importFile.ts"] : [],
   };
   const first = isServed ? { "starling-ui": "src/elements/served.ts" } : { index: "src/elements/index.ts" };
@@ -68,12 +70,13 @@ export async function buildElements(outdir, { isServed }) {
   await build({
     ...later, outdir: `${outdir}/starling-ui`, entryNames: "[name]",
     entryPoints: [
-      "src/elements/chat.tsx", "src/files/photo.ts", ...languages.map((name) => `src/languages/${name}`),
-      ...isServed ? ["../js/src/indexeddb.ts"] : [],
+      { in: isServed ? "src/elements/served-chat.ts" : "src/elements/chat.tsx", out: "chat" },
+      "src/files/photo.ts", ...languages.map((name) => `src/languages/${name}`),
+      ...isServed ? ["../js/src/indexeddb.ts", { in: "src/elements/served-client.ts", out: "client" }] : [],
     ],
   });
   // `importScripts` takes no module. An app's worker imports it from a gateway, also if the app has a bundler.
-  const worker = { entryPoints: ["../js/src/push/worker.ts"], format: "iife", footer: {}, inject: [] };
+  const worker = { entryPoints: ["../js/src/push/worker.ts"], format: "iife", banner: { js: BANNER }, inject: [] };
   if (isServed) await build({ ...common, ...worker, outdir: `${outdir}/starling-ui` });
   const stdin = { contents: 'export { gemoji } from "gemoji";', resolveDir: "." };
   await build({ ...later, stdin, outfile: `${outdir}/starling-ui/emojis.js` });

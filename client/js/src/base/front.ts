@@ -2,13 +2,14 @@
 
 import { shared } from "./shared.js";
 
-interface Front {
+/** Other builds read it, so it is frozen: see follower/contract.ts. */
+export interface Front {
   /** What the app has said, if anything. */
   said?: boolean | undefined;
   readonly listeners: Set<() => void>;
 }
 
-const frontOf = (client: object) => shared(client, "front", (): Front => ({ listeners: new Set() }));
+export const frontOf = (client: object): Front => shared(client, "front", (): Front => ({ listeners: new Set() }));
 
 export const isHidden = () => typeof document !== "undefined" && document.hidden;
 

@@ -1,5 +1,7 @@
 // State that all entry points share. Each is a bundle of its own, in two formats, so a variable in a
-// module would exist several times. Bundles of two releases can meet, so a state whose shape changes gets a new name.
+// module would exist several times.
+
+import { BUILD } from "./build.js";
 
 /** Returns the state with this name that belongs to an object, and creates it the first time. */
 export function shared<T>(owner: object, name: string, create: () => T): T {
@@ -11,3 +13,6 @@ export function shared<T>(owner: object, name: string, create: () => T): T {
   }
   return (Reflect.get(owner, key) as () => T)();
 }
+
+/** Like `shared`, for a state of the whole page. A page can have several builds, and each has its own state. */
+export const sharedInPage = <T>(name: string, create: () => T): T => shared(globalThis, `${name} ${BUILD}`, create);

@@ -138,8 +138,6 @@ export interface ClientEvents {
   "starling:frame": Frame;
   /** A gateway has accepted a new connection, or a new token. @internal */
   "starling:accepted": void;
-  /** The first token has named the member. Only clients of ed88f1f2 emit it, instead of `status`. @internal */
-  "starling:named": void;
 }
 
 /** `joining`: also while there is no connection; `refused`: the client isn't allowed to join. */

@@ -34,8 +34,7 @@ export function fitting<T>(values: readonly T[], bytes: number): T[] {
   return values.slice(0, end < 0 ? undefined : end);
 }
 
-/** The elements may run with an app's older client. */
-export const hasStorage = (client: Partial<Starling<object>>): boolean => Boolean(client.getDevice?.().storage);
+export const hasStorage = (client: Starling<object>): boolean => Boolean(client.getDevice().storage);
 
 /**
  * Returns the cache of the member who is signed in, if the app has passed `storage`. It is the same object until they

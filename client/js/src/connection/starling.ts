@@ -3,11 +3,13 @@
 import { Channel } from "../channel/channel.js";
 import { type Connection, isEvent } from "./connection.js";
 import { Connector, onWake } from "./connector.js";
+import { BUILD } from "../base/build.js";
 import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, StarlingError } from "../base/errors.js";
 import { setInFront } from "../base/front.js";
 import { Device } from "./device.js";
 import { type Author, Identity, KNOWN_MEMBER, type Verdict } from "./identity.js";
+import type { Setup } from "../follower/contract.js";
 import { attempt, resolve } from "../base/platform.js";
 import { Queue, READS, type Request } from "./queue.js";
 import { onReturn } from "./tabs.js";
@@ -40,6 +42,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #queue: Queue;
   #device: Device;
   #watch: Watch;
+  #setup: Setup;
   #hasGetToken: boolean;
   /** Whether the latest answer of getToken was that nobody is signed in. */
   #isAbsent = false;
@@ -59,7 +62,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     this.#hasGetToken = Boolean(options.getToken);
     this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
     this.#connector = new Connector(`${url}`, options, this);
-    this.#device = new Device(attempt(() => resolve(`${url}`)) ?? "", options.storage);
+    this.#setup = { build: BUILD, url: attempt(() => resolve(`${url}`)) ?? `${url}`, options };
+    this.#device = new Device(this.#setup.url, options.storage);
     this.#watch = new Watch(this.#identity, this.#connector, this.#device, this);
     this._changed();
   }
@@ -77,6 +81,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** Returns what this device keeps for the cluster's members. @internal */
   getDevice(): Device {
     return this.#device;
+  }
+
+  /** Returns how the client was created. It is frozen, like the rest of follower/contract.ts. @internal */
+  getSetup(): Setup {
+    return this.#setup;
   }
 
   /** The member whom a gateway has welcomed, also while there is no connection, or "". @internal */
@@ -164,8 +173,12 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     identity.expected = expected;
   }
 
-  /** Asks who is signed in, as when the user returns to the page. @internal */
-  recheck(): void {
+  /**
+   * Asks who is signed in, as when the user returns to the page. With isInDoubt, the client also hides its member
+   * until there is an answer, as when another tab has seen somebody else. @internal
+   */
+  recheck({ isInDoubt = false } = {}): void {
+    if (isInDoubt && this.#phase === "on") this.#watch._doubt();
     if (this.#phase === "on") void this.#watch._ask("routine");
     else this.connect();
     this._changed();

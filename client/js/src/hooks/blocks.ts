@@ -4,7 +4,7 @@ import { shared } from "../base/shared.js";
 import { Blocks } from "../blocks.js";
 import { hasStorage } from "../cache/cache.js";
 import type { Starling } from "../connection/starling.js";
-import { blockStateOf, offersBlocks } from "../rooms/blocked.js";
+import { blockStateOf } from "../rooms/blocked.js";
 
 /** Returns the list that all callers share, and a function to call instead of its `close`. */
 export function holdBlocks(client: Starling<object>): [blocks: Blocks, release: () => void] {
@@ -38,5 +38,5 @@ export function followBlocks(client: Starling<object>, changed: () => void): () 
 /** Reports whether the shared list is about to say for the first time who is blocked. Messages can arrive earlier. */
 export function awaitsBlocks(client: Starling<object>): boolean {
   const { blocks, tried } = blockStateOf(client);
-  return !blocks && tried !== "gateway" && (offersBlocks(client) || (!tried && hasStorage(client)));
+  return !blocks && tried !== "gateway" && (client.offers("blocks") || (!tried && hasStorage(client)));
 }

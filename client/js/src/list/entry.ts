@@ -93,8 +93,6 @@ export function publish(channel: Channel, entry: Entry, isOnce?: boolean): NonNu
   const { item, about, progress, tried } = entry;
   const { at: triedAt, wasPartial } = tried ?? {};
   Object.assign(progress, { isInDoubt: Boolean(tried), mayBeLate: true, triedAt, wasPartial, isOnce });
-  // The elements may use an app's client of ed88f1f2, which can't tell when a repetition is too late.
-  if (tried && channel.isKept === undefined) return (entry.reply = Promise.reject(errorOf(TOO_LATE)));
   entry.reply = channel.publish(item.type, item.payload, {
     except: "none",
     key: item.key,

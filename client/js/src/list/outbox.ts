@@ -39,7 +39,6 @@ export class Outbox extends Emitter<OutboxEvents> {
       if (news.kind === "sent" && news.message.ordered) this._emit("sent", { ...news.item, channel });
     });
     client.on("status", () => this.#identify());
-    client.on("starling:named", () => this.#identify());
     client.on("reset", () => this.#setMember(""));
     this.#identify();
   }
@@ -122,5 +121,5 @@ export class Outbox extends Emitter<OutboxEvents> {
  * earlier pages are sent as soon as the client has their author.
  */
 export function outboxOf<E extends object>(client: Starling<E>): Outbox {
-  return shared(client, "outbox.3", () => new Outbox(client as unknown as Starling));
+  return shared(client, "outbox", () => new Outbox(client as unknown as Starling));
 }

@@ -4,7 +4,7 @@ import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Events } from "./events.js";
 import type { Item } from "./item.js";
-import { loadPage } from "./load.js";
+import { Unsent } from "./unsent.js";
 import type { Gap, HistoryOptions, Page, Published } from "../base/types.js";
 
 // Older messages are dropped when there are this many pages.
@@ -213,7 +213,7 @@ export class Pages {
     let beginning: number | undefined = Infinity;
     for (let before: string | undefined, loaded = 0; ;) {
       const relatedBefore = new Set(events._related._all);
-      let reply = await loadPage(this.#channel, { ...this.#query, limit, ...(before ? { before } : { around }) })
+      let reply = await this.#loadPage({ ...this.#query, limit, ...(before ? { before } : { around }) })
         .catch((err: StarlingError): Page => {
           // The pages so far have shown that the channel has history.
           if (!before || err.name !== "RefusedError") throw err;
@@ -302,7 +302,7 @@ export class Pages {
     if (!around) return;
     const version = events._related._version;
     try {
-      const page = await loadPage(this.#channel, { ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
+      const page = await this.#loadPage({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
       // If related events have changed in the meantime, the page may be outdated.
       if (!page.partial && version === events._related._version && !this._latest) {
         this.#partial.delete(around); // ends the retries even if the page lists it under another mid
@@ -336,7 +336,7 @@ export class Pages {
     for (let page: Item[] = []; page.length === 0 && this._more;) {
       const [before, lastLoad] = [this.#oldest, this._lastLoad];
       const relatedBefore = new Set(this.#events._related._all);
-      const reply = this._latest ? undefined : await loadPage(this.#channel, { ...this.#query, before });
+      const reply = this._latest ? undefined : await this.#loadPage({ ...this.#query, before });
       while (this._latest) await this._lastLoad;
       // In the meantime, the list may have started anew.
       if ((reply && before !== this.#oldest) || this.#isClosed) return;
@@ -354,7 +354,7 @@ export class Pages {
     for (let page: Item[] = []; page.length === 0 && this._newest;) {
       const [afterMid, lastLoad] = [this._newest, this._lastLoad];
       const relatedBefore = new Set(this.#events._related._all);
-      const reply = await loadPage(this.#channel, { ...this.#query, afterMid });
+      const reply = await this.#loadPage({ ...this.#query, afterMid });
       if (afterMid !== this._newest || this._latest) return;
       if (lastLoad !== this._lastLoad) continue; // the page may be from before a gap
       page = this.#page(reply, relatedBefore);
@@ -362,5 +362,9 @@ export class Pages {
       this.#list._loaded(reply.messages);
       this.#continue(reply);
     }
+  }
+
+  #loadPage(options: HistoryOptions): Promise<Page> {
+    return Unsent.of(this.#channel).loadPage(options);
   }
 }

@@ -5,9 +5,9 @@
 // unless the whole storage was cleared.
 
 import { attempt, randomId, tabStorage } from "../base/platform.js";
-import { shared } from "../base/shared.js";
+import { sharedInPage } from "../base/shared.js";
 import type { Channel } from "../channel/channel.js";
-import { Device, UNSENT } from "../connection/device.js";
+import { type Device, UNSENT } from "../connection/device.js";
 import { onReturn } from "../connection/tabs.js";
 import { type Entry, fromSaved, type Saved, UNPREPARED } from "./entry.js";
 
@@ -48,13 +48,9 @@ export interface ShelfListener {
   merged(): void;
 }
 
-/** The elements may use an app's client of ed88f1f2, which has no device. */
-const deviceOf = (client: Channel["client"]): Device =>
-  client.getDevice?.() ?? shared(client, `device ${client.address}`, () => new Device(client.address));
-
 /** Returns the id of this tab, and the time of this page's first call. Both outlast `sessionStorage.clear()`. */
 function visit(): { tab: string; since: number } {
-  const visits = shared(globalThis, "visits", () => new WeakMap<object, { tab: string; since: number }>());
+  const visits = sharedInPage("visits", () => new WeakMap<object, { tab: string; since: number }>());
   const storage = tabStorage() ?? visits;
   if (!visits.has(storage)) {
     visits.set(storage, { tab: attempt(() => tabStorage()?.getItem(TAB)) ?? randomId(), since: Date.now() });
@@ -86,7 +82,7 @@ function parse(text: string): Stored | undefined {
 
 /** Resolves to the channels in which a member has unsent messages. */
 export async function channelsOf(client: Channel["client"], member: string): Promise<Set<string>> {
-  const device = deviceOf(client);
+  const device = client.getDevice();
   moveReleased(device, member);
   return new Set((await device.names(member)).flatMap((name) => channelIn(name) ?? []));
 }
@@ -112,7 +108,7 @@ function moveReleased(device: Device, member: string): void {
 
 /** What the shelves of a page share. */
 const page = () =>
-  shared(globalThis, "shelves", () => {
+  sharedInPage("shelves", () => {
     const state = { isLeft: false };
     globalThis.addEventListener?.("pagehide", () => (state.isLeft = true));
     globalThis.addEventListener?.("pageshow", () => (state.isLeft = false));
@@ -161,7 +157,7 @@ export class Shelf {
   }
 
   get #device(): Device {
-    return deviceOf(this.#channel.client);
+    return this.#channel.client.getDevice();
   }
 
   /** Turns to a member. A gateway may give the member of the options another id. */

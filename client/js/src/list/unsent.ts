@@ -6,7 +6,7 @@
 
 import type { StarlingError } from "../base/errors.js";
 import { shared } from "../base/shared.js";
-import type { Page, Published } from "../base/types.js";
+import type { HistoryOptions, Page, Published } from "../base/types.js";
 import type { Channel } from "../channel/channel.js";
 import { type Author, KNOWN_MEMBER, type Standing } from "../connection/identity.js";
 import { borrow, isStopped } from "../hooks/hold.js";
@@ -42,7 +42,7 @@ export type News = { kind?: undefined } | { kind: "written" | "publishing"; mess
 
 /** Returns what the queues of a client share. */
 export const queuesOf = (client: Channel["client"]) =>
-  shared(client, "queues.3", () => {
+  shared(client, "queues", () => {
     const queues = {
       all: new Map<string, Unsent>(),
       listeners: new Set<(channel: string, news: News) => void>(),
@@ -75,7 +75,7 @@ export class Unsent {
   #withdrawn: Withdrawn;
 
   static of(channel: Channel): Unsent {
-    return shared(channel, "unsent.3", () => new Unsent(channel));
+    return shared(channel, "unsent", () => new Unsent(channel));
   }
 
   constructor(channel: Channel) {
@@ -159,9 +159,11 @@ export class Unsent {
     return copy ?? this.#withdrawn.find(key, member, tried?.since);
   }
 
-  /** Recognizes the member's messages in a page. */
-  loaded(page: Page): void {
+  /** Loads a page of the history. Its keys show which of the unconfirmed messages have arrived. */
+  async loadPage(options: HistoryOptions): Promise<Page> {
+    const page = await this.#channel.history(options);
     for (const event of eventsIn(page)) this.#received(event);
+    return page;
   }
 
   /** Notes that the gateways have lost an event, which may have been that of a message. */

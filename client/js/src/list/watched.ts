@@ -3,9 +3,9 @@
 import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Events } from "./events.js";
-import { loadPage } from "./load.js";
 import type { Pages } from "./pages.js";
 import { MAX_OF_TYPE, type Omitted } from "./related.js";
+import { Unsent } from "./unsent.js";
 import type { HistoryOptions } from "../base/types.js";
 
 // Larger requests take turns at the database.
@@ -54,7 +54,7 @@ export class Watched {
     // A message from SQL can be newer than its events.
     let from: HistoryOptions = { around: about };
     for (let requests = 0; requests < MAX_REQUESTS; requests++) {
-      const { messages, newer } = await loadPage(this.#channel, { about, limit: LIMIT, ...from });
+      const { messages, newer } = await Unsent.of(this.#channel).loadPage({ about, limit: LIMIT, ...from });
       const isCurrent = pages._isSettled && lastLoad === pages._lastLoad && related._of(about)?._omitted === omitted;
       if (!isCurrent || !events._isWatched(about)) return;
       for (const event of messages.filter((each) => each.type === type && !related._get(each.mid))) {

@@ -21,10 +21,6 @@ export const blockStateOf = (client: Starling<object>): State =>
     return state;
   });
 
-/** During a rollout, the elements can run with a client from before blocks. */
-export const offersBlocks = (client: Partial<Starling<object>>): boolean =>
-  Boolean(client.blocks && client.offers?.("blocks"));
-
 export const blockedOf = (client: Starling<object>): ReadonlySet<string> => blockStateOf(client).members;
 
 /** Returns when the member has blocked another, in Unix milliseconds, or Infinity. */

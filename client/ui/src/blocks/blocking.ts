@@ -63,8 +63,7 @@ export interface Blocking {
 /** Returns what a room offers to do about another person, if anything. */
 export function useBlocking(channel: string, person: Person | undefined): Blocking | undefined {
   const [client, { labels, blocking = true }, blocked] = [useStarling(), useOptions(), useBlocked()];
-  // During a rollout, the elements can run with a client from before blocks.
-  if (!useOffers("blocks", channel) || !blocking || !person?.id || !Reflect.has(client, "block")) return undefined;
+  if (!useOffers("blocks", channel) || !blocking || !person?.id) return undefined;
   const { id, name } = person;
   if (blocked.has(id))
     return { isBlocked: true, label: labels.unblockPerson(isolate(name)), run: () => client.unblock(id) };

@@ -1,7 +1,7 @@
 // The file with the components, which the elements load when they first show a chat.
 //
-// During a rollout, the first file and its client may be one release older or newer than this one. So only add to
-// these exports, and check that a client has a new method before using it.
+// During a rollout, the first file may be one release older or newer than this one, so only add to these exports.
+// The client is always of this file's build: see bridge.ts.
 
 import type { Starling } from "@starling/client";
 import { StarlingProvider } from "@starling/client/react";
@@ -45,6 +45,13 @@ export interface Scene {
 export interface Mounted {
   render: (scene: Scene) => void;
   unmount: () => void;
+}
+
+export interface ChatFile {
+  /** That of the client's code in a served file. The files of 0841959b have none. */
+  build?: string;
+  mount: (container: HTMLElement, client: Starling) => Mounted;
+  isSending: (client: Starling) => boolean;
 }
 
 /** The container must be in the shadow root of an element. */

@@ -1,9 +1,10 @@
 // What all elements of a page share: their configuration, who is signed in, and one connection.
 
 import type { Starling } from "@starling/client";
-import { type Author, onReturn } from "@starling/client/sharing";
+import { type Author, BUILD, onReturn } from "@starling/client/sharing";
 import type { Place } from "../types.js";
 import { Account } from "./account.js";
+import { Followers } from "./followers.js";
 import { isPageLoading, onNavigation } from "./navigation.js";
 import type { TokenSource } from "./token.js";
 import type { Configuration, ElementOptions } from "./types.js";
@@ -40,6 +41,8 @@ type Timer = ReturnType<typeof setTimeout>;
 const byPresence = (a: Host, b: Host) => Number(b.element.isConnected) - Number(a.element.isConnected);
 
 export class Page {
+  /** The chat's file reads it. */
+  readonly build = BUILD;
   configuration: Configuration = {};
   /** Each element waits for a question of its own, so that it never shows the previous page's member. */
   #hosts = new Map<Host, Author | undefined>();
@@ -50,6 +53,10 @@ export class Page {
     source: () => this.#source ?? missing,
     changed: () => this.#render(),
     failed: (error, source) => this.#report(error, source),
+  });
+  #followers = new Followers({
+    changed: () => this.#render(),
+    failed: (error) => this.#report(error, "configure"),
   });
   /** It exists while there is an element or a connection. */
   #watching: AbortController | undefined;
@@ -113,7 +120,7 @@ export class Page {
   /** Returns an element's client, null if nobody is signed in, and undefined while that is unknown. */
   clientOf(host: Host): Starling | null | undefined {
     const given = host.own.client ?? this.#first("client");
-    if (given) return given as Starling;
+    if (given) return this.#followers.clientFor(given as Starling);
     const [{ client }, author] = [this.#account, this.#hosts.get(host)];
     if (!client || author === undefined) return undefined;
     const identity = client.getIdentity();
@@ -155,9 +162,7 @@ export class Page {
   async signOut(): Promise<void> {
     this.#watch();
     this.#cancelCheck();
-    const given = this.#first("client");
-    // An app's client of ed88f1f2 has no `signOut`.
-    const closed = given?.signOut?.() ?? given?.close();
+    const closed = this.#first("client")?.signOut();
     const erased = this.#account.signOut(this.configuration.url);
     this.#stopWaiting();
     await erased;

@@ -3,7 +3,7 @@
 import { configure } from "./index.js";
 import { page } from "./shared.js";
 
-export { Starling } from "@starling/client";
 export { configure, signIn, signOut } from "./index.js";
+export * from "./served-client.js";
 
 if (!page.configuration.url) configure({ url: new URL("ws", import.meta.url) });

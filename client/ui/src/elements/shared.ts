@@ -3,7 +3,7 @@
 import { Page } from "./page.js";
 import { isSending } from "./View.js";
 
-/** The first copy defines the elements. It may be of another release, so keep what index.ts and served.ts use. */
+/** The first copy defines the elements. It may be of another release, so keep what other copies use. */
 export const page = ((globalThis as Record<symbol, Page | undefined>)[Symbol.for("starling.page")] ??= new Page(
   isSending,
 ));

@@ -4,7 +4,7 @@ import { ABSENCE_MS, attempt } from "@starling/client/sharing";
 
 /** In sessionStorage: whose drafts the tab has, and since when nobody has been signed in. */
 const [MEMBER, ABSENT] = ["starling-member", "starling-absent"];
-/** The drafts of state/work.ts, and the beginning of the messages that a chat's file of ed88f1f2 has stored. */
+/** The drafts of state/work.ts, and the beginning of the messages that pages of ed88f1f2 have stored. */
 const [DRAFTS, RELEASED] = ["starling-ui", "starling ["];
 /** The time of the latest `signOut`: in localStorage as of now, and in a tab as of its latest token. */
 const SIGNED_OUT = "starling-signed-out";

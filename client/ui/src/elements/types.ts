@@ -41,7 +41,7 @@ export interface ElementOptions extends CommonOptions, Sanctions {
   /** Takes the place of `tokenUrl`. */
   getToken?: GetToken;
   /** Takes the place of both. You connect and close it yourself. */
-  client?: Pick<Starling, "status" | "connect" | "close"> & Partial<Pick<Starling, "signOut">>;
+  client?: Pick<Starling, "status" | "connect" | "close" | "signOut">;
   /** Whom the page is for. Another member's token then counts as nobody's. */
   member?: string;
   /** Your own types of message. Other types are skipped. */

@@ -11,8 +11,7 @@ const pushes = new WeakMap<object, Push>();
 /** Keeps this browser registered if its member has turned pushes on. */
 export function usePush(): { push?: Push; state: PushState } {
   const [client, { push: isWanted = true, pushWorker, report }] = [useStarling(), useOptions()];
-  // During a rollout, an element's client can be of the previous release.
-  const isOffered = useOffers("push") && isWanted && "device" in client;
+  const isOffered = useOffers("push") && isWanted;
   const [current, setCurrent] = useState<{ push: Push; state: PushState }>();
   useEffect(() => {
     if (!isOffered) return undefined;

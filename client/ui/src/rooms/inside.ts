@@ -16,7 +16,7 @@ import { MembersContext, useOptions, useShallow, useStable } from "../state/cont
 import { useMe, useSignOut } from "../state/current.js";
 import { attempt } from "../state/guard.js";
 import { isolate, useAuthorsOf, usePeople } from "../state/people.js";
-import { threadsOf, useMarking, useRoom } from "../state/rooms.js";
+import { threadsOf, useRoom } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
 import { useWatched } from "../state/watched.js";
 import type { List } from "../writing/sending.js";
@@ -27,12 +27,12 @@ const MAX_IDS = 100;
 
 /** Opening a room ends its mark as unread. One that another device sets while the room is open here stays. */
 function useUnmarking({ state }: List, entry: InboxEntry<Events> | undefined): void {
-  const [{ markRead = true }, mark, isDone] = [useOptions(), useMarking(), useRef(false)];
+  const [{ markRead = true }, inbox, isDone] = [useOptions(), useInbox(), useRef(false)];
   useEffect(() => {
     if (isDone.current || !markRead || !entry || state !== "joined") return;
     isDone.current = true;
     // If that fails, the room stays marked.
-    if (entry.markedUnread) mark(entry.channel, false).catch(() => {});
+    if (entry.markedUnread) inbox.markUnread(entry.channel, false).catch(() => {});
   });
 }
 
@@ -157,11 +157,7 @@ export interface RoomAction {
 
 /** Returns the changes that a room's menu offers. `onLeave` closes the room. */
 export function useRoomActions({ channel, muted, hidden }: RoomInfo, onLeave: (() => void) | undefined): RoomAction[] {
-  const [{ labels, muting = true, hiding = true, markRead = true }, inbox, mark] = [
-    useOptions(),
-    useInbox(),
-    useMarking(),
-  ];
+  const [{ labels, muting = true, hiding = true, markRead = true }, inbox] = [useOptions(), useInbox()];
   const [me, members, personOf] = [useMe(), useContext(MembersContext), usePeople(channel)];
   const other = members?.length === 2 && members.includes(me) ? members.find((id) => id !== me) : undefined;
   const blocking = useBlocking(channel, other ? personOf(other) : undefined);
@@ -169,7 +165,7 @@ export function useRoomActions({ channel, muted, hidden }: RoomInfo, onLeave: ((
   const offer = (icon: RoomAction["icon"], label: string, run: RoomAction["run"]) => actions.push({ icon, label, run });
   // A room that can't be closed would be read again at once.
   if (markRead && onLeave && !hidden)
-    offer("unread", labels.markUnread, () => mark(channel, true).then(() => onLeave()));
+    offer("unread", labels.markUnread, () => inbox.markUnread(channel, true).then(() => onLeave()));
   if (muting) offer("muted", muted ? labels.unmute : labels.mute, () => inbox.mute(channel, !muted));
   const hide = () => inbox.hide(channel, !hidden).then(() => hidden || onLeave?.());
   if (hiding) offer("hide", hidden ? labels.unhide : labels.hide, hide);

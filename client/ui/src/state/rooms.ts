@@ -2,7 +2,6 @@
 
 import type { InboxEntry } from "@starling/client";
 import { type UsedInbox, useInbox, useStarling, useStatus } from "@starling/client/react";
-import { attempt } from "@starling/client/sharing";
 import { useEffect, useMemo, useState } from "react";
 import { fieldsOf } from "../check.js";
 import type { RoomInfo } from "../options.js";
@@ -98,13 +97,6 @@ export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
 
   const entry = known?.channel === channel ? known : undefined;
   return [useShallow(describe(channel, entry, useOptions(), useWatched())), entry];
-}
-
-/** Returns a function that marks a room as unread, or ends that. An element can have the previous release's inbox. */
-export function useMarking(): (channel: string, markedUnread: boolean) => Promise<void> {
-  const [client, inbox] = [useStarling(), useInbox()];
-  return (name, markedUnread) => (
-    attempt(() => inbox.markUnread(name, markedUnread)) ?? client.channel(name).updateMembership({ markedUnread }));
 }
 
 /** Returns the unread messages or mentions of all rooms, without those that the user is reading. */

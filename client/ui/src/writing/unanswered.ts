@@ -1,7 +1,7 @@
 // Keeps the unconfirmed edits and deletions on the device, so that their member learns of them after a closed tab or an
 // ended app. Each is an item of its own, because other tabs have some, too.
 
-import { attempt, type Internals, internalsOf, WAITING } from "@starling/client/sharing";
+import { attempt, internalsOf, WAITING } from "@starling/client/sharing";
 import { fieldsOf } from "../check.js";
 import type { Session } from "../state/session.js";
 import type { Change } from "../state/work.js";
@@ -15,9 +15,7 @@ function parse(text: string | null | undefined): Change[] {
 }
 
 export function keepChanges({ client, me, changes }: Session): void {
-  // The elements may use an app's client of ed88f1f2, which has no device.
-  const device = (internalsOf(client) as Partial<Internals>).getDevice?.();
-  if (!device) return;
+  const device = internalsOf(client).getDevice();
   /** The latest member, and those of their changes that this page need not write. */
   let [member, known]: [string, readonly Change[]] = ["", []];
 
