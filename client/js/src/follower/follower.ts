@@ -10,6 +10,8 @@ import { recoverSetup } from "./released.js";
 /** Creates a client that follows the leader for as long as the page exists. Rejects if the leader is too old. */
 export async function createFollower(leader: Leader, Client: typeof Starling): Promise<Starling> {
   if (!("getDevice" in leader)) throw new TypeError("client: must be a Starling of release 0841959b or later");
+  // The caller may be rendering, and would render again if the leader's status changed now.
+  await Promise.resolve();
   const { url, options } = leader.getSetup?.() ?? (await recoverSetup(leader));
   const follower = new Client(url, options);
   // The leader reports the same failures of the connection, and the elements show those of their rooms.
