@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { until } from './lib/browser.mjs';
 import { onlyReact, PHONE, PREACT, Site } from './lib/ui-site.mjs';
-import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
+import { act, audit, button, entry, field, gone, joined, message, say, withStyles } from './lib/ui-steps.mjs';
 
 let site;
 before(async () => { site = await Site.start({ scenes: 'app' }); });
@@ -15,7 +15,8 @@ const FILE = { id: 'chart.png', name: 'Chart.png', size: 84_000, type: 'image/pn
 const errors = (page) => page.evaluate(() => [...new Set(globalThis.errors)].sort());
 const update = (page, props) => page.evaluate((more) => globalThis.update(more), props);
 const unread = async (member, channel) => (await site.backend.unread(member, [channel])).unread[channel] ?? 0;
-const buttons = (within) => within.getByRole('button').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
+const buttons = (within) => within.getByRole('button').evaluateAll(
+  (all) => all.map((one) => one.getAttribute('aria-label') ?? one.textContent));
 
 /** React logs what a boundary has caught. */
 function excuse(page, pattern) {
@@ -30,7 +31,7 @@ for (const [options, react, me] of [['throwing', 19, 'ada'], ['nonsense', 19, 'a
     const channel = await site.room('Launch', me);
     await site.say(channel, 'ben', '', { payload: { text: 'Look', files: [FILE] } });
     await site.backend.publish(channel, { type: 'offer', payload: {} });
-    const page = await site.open(me, 'chat', { options }, { react });
+    const page = await site.render(me, 'chat', { options }, { react });
     await entry(page, 'Launch').click();
     await message(page, /Ben.*Look.*Chart.png/).hover();
     await message(page, "This message can't be shown.").waitFor();
@@ -51,7 +52,7 @@ for (const [options, react, me] of [['throwing', 19, 'ada'], ['nonsense', 19, 'a
 test('a part that fails until its data has loaded comes back, and so does a room with a wrong channel', async (t) => {
   t.mock.method(console, 'error', () => {});
   const channel = await site.room('Order', 'bea');
-  const page = await site.open('bea', 'room', { channel, options: 'early' });
+  const page = await site.render('bea', 'room', { channel, options: 'early' });
   await page.getByText('ORDER', { exact: true }).waitFor();
   await update(page, { channel: null });
   await page.getByText('Something went wrong').waitFor();
@@ -73,7 +74,8 @@ test("a part of the app is hydrated without a complaint, also in React 18", only
     };
   });
   for (const react of [18, 19]) {
-    const page = await site.open('bo', 'chat', { header: 'Mine', footer: 'Also mine', place: { channel } }, { react, prepare });
+    const props = { header: 'Mine', footer: 'Also mine', place: { channel } };
+    const page = await site.open('bo', 'chat', props, { react, prepare, mode: 'development' });
     await joined(page);
     await page.getByText('Also mine').waitFor();
   }
@@ -83,7 +85,7 @@ test('all components take className, style and ref', async () => {
   const channel = await site.room('Styled', 'cai');
   const props = { channel, mid: await site.say(channel, 'ben', 'First') };
   for (const react of [18, 19]) {
-    const page = await site.open('cai', 'styled', props, { react });
+    const page = await site.render('cai', 'styled', props, { react });
     await page.locator('.badge').waitFor();
     const found = await page.evaluate(() => Object.entries(globalThis.refs).map(([name, node]) => (
       [name, node.matches(`#root > .${name}`), node.style.order, document.querySelectorAll(`.${name}`).length].join())));
@@ -94,7 +96,7 @@ test('all components take className, style and ref', async () => {
 test('the app switches features off, and pauses read marks', async () => {
   const channel = await site.room('Desk', 'dee');
   await site.say(channel, 'ben', '👍', { type: 'reaction', about: await site.say(channel, 'dee', 'Mine') });
-  const page = await site.open('dee', 'chat', { markRead: false });
+  const page = await site.render('dee', 'chat', { markRead: false });
   await message(page, 'Mine').focus();
   const offers = (wanted) => until(() => buttons(message(page, 'Mine')), (found) => `${found}` === wanted, 'the buttons');
   await offers('👍 1,React,Reply in a thread,Edit,Delete');
@@ -124,7 +126,7 @@ test("a promise of a file's address is awaited once, and one that rejects costs 
     requests += 1;
     return route.request().url().endsWith('gone') ? route.abort() : route.fulfill({ body: '/files/chart.png' });
   });
-  const page = await site.open('eli', 'signed', { channel }, { prepare });
+  const page = await site.render('eli', 'signed', { channel }, { prepare });
   await page.locator('img[src="/files/chart.png"]').waitFor();
   await page.locator('a:not([href])', { hasText: 'Gone.png' }).waitFor();
   const before = requests;
@@ -162,9 +164,10 @@ test("bubbles put one's own messages on the other side, on a desktop, on a phone
   await site.say(channel, 'gus', '', { payload: { text: '', files: [{ ...FILE, name: 'Receipt.pdf', type: 'application/pdf' }] } });
   for (const layout of ['bubbles', 'rows']) {
     for (const [name, options] of Object.entries({ desktop: {}, phone: { ...PHONE, colorScheme: 'dark' }, arabic: { dir: 'rtl' } })) {
-      const page = await site.open('gus', 'chat', { layout, place: { channel }, locale: options.dir && 'ar' }, options);
+      const page = await site.render('gus', 'chat', { layout, place: { channel }, locale: options.dir && 'ar' }, options);
       await message(page, 'Receipt').waitFor();
-      const [own, other] = await Promise.all(['It is!', '🎉'].map((text) => page.getByRole('log').getByText(text).boundingBox()));
+      const list = (await withStyles(page)).getByRole('log');
+      const [own, other] = await Promise.all(['It is!', '🎉'].map((text) => list.getByText(text).boundingBox()));
       assert.equal(Math.abs(own.x - other.x) > 100, layout === 'bubbles', `${layout} ${name}`);
       await audit(page, `${layout}-${name}`);
       await page.close();
@@ -189,7 +192,7 @@ test('a muted room never opens by itself, and a hidden one is found again', asyn
   const [quiet, loud] = [await site.room('Quiet', 'ida'), await site.room('Loud', 'ida')];
   await site.say(loud, 'ben', 'Noise');
   await site.backend.setMembership(loud, 'ida', { muted: true });
-  const page = await site.open('ida', 'chat');
+  const page = await site.render('ida', 'chat');
   await page.getByRole('heading', { name: 'Quiet' }).waitFor();
   await button(page, 'Settings').click();
   await button(page, 'Hide until the next message').click();
@@ -219,7 +222,7 @@ test("authors keep their names, namesakes are told apart, and a room's menu list
   await site.backend.deleteMessage(channel, await site.say(channel, 'ben', 'Oops'));
   await site.say(channel, 'ben', 'Next');
   await site.say(channel, 'kim1', 'First');
-  const page = await site.open('jo', 'room', { channel });
+  const page = await site.render('jo', 'room', { channel });
   const authors = () => page.locator('.st-author bdi').allTextContents();
   await until(authors, (found) => `${found}` === 'Ben,Ben,Kim', 'the authors');
   (await site.join('kim2', channel)).typing.start(60_000);
@@ -244,7 +247,7 @@ test("authors keep their names, namesakes are told apart, and a room's menu list
 test('with another client in the provider, nothing of the previous person is ever shown', async () => {
   const channel = await site.room('Secret title', 'lev');
   await site.say(channel, 'lev', 'Secret text');
-  const page = await site.open('lev', 'replaced', { channel });
+  const page = await site.render('lev', 'replaced', { channel });
   await page.waitForFunction(() => globalThis.replace);
   await page.evaluate(() => globalThis.replace());
   await until(() => message(page, 'Secret text').count(), (count) => count === 2, 'the messages');
@@ -266,7 +269,7 @@ test('a page that the browser has translated stays current', async () => {
   const ben = await site.join('ben', channel);
   const { mid } = await ben.publish('message', { text: 'Meet at **noon** today' });
   await ben.publish('reaction', { text: '👍' }, { about: mid });
-  const page = await site.open('ned', 'chat');
+  const page = await site.render('ned', 'chat');
   await button(page, '👍 1').waitFor();
   // Like Chrome, this replaces each text node, also those that appear later.
   await page.evaluate(() => {

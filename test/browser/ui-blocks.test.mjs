@@ -21,7 +21,7 @@ test("a group folds a blocked person's messages and typing, until the list unblo
   await site.say(channel, 'ben', 'Ruder');
   const calm = await site.say(channel, 'cy', 'Calm down', { payload: { text: 'Calm down', quote: rude } });
   for (const from of ['ben', 'cy']) await site.say(channel, from, '👎', { type: 'reaction', about: calm });
-  const page = await site.open('ann', 'chat', {});
+  const page = await site.render('ann', 'chat', {});
   await entry(page, 'Launch').click();
   await joined(page);
   await button(page, '👎 2').waitFor();
@@ -58,7 +58,7 @@ test("a group folds a blocked person's messages and typing, until the list unblo
 test('in a room of two, neither writes, and both keep the history and delete their own', async () => {
   const channel = await site.room('Pair', 'dan', 'ed');
   await site.say(channel, 'ed', 'Sell it to me');
-  const [dan, ed] = [await site.open('dan', 'room', { channel }), await site.open('ed', 'room', { channel })];
+  const [dan, ed] = [await site.render('dan', 'room', { channel }), await site.render('ed', 'room', { channel })];
   await ed.getByText('2 here').waitFor();
   await button(dan, 'Settings').click();
   await button(dan, 'Block Ed').click();
@@ -85,24 +85,24 @@ test('a room without the rule neither folds nor offers a block', async () => {
   await site.backend.addMemberships(['flo', 'cy'].map((member) => ({ channel: 'chat:plain-blocks', member })));
   await site.say('chat:plain-blocks', 'ben', 'Allowed');
   await site.say('chat:plain-blocks', 'cy', 'Fine');
-  const plain = await site.open('flo', 'room', { channel: 'chat:plain-blocks' });
+  const plain = await site.render('flo', 'room', { channel: 'chat:plain-blocks' });
   await message(plain, 'Allowed').waitFor();
   await message(plain, 'Fine').focus();
   await button(plain, 'React').first().waitFor();
   assert.equal(await plain.getByRole('button', { name: /Block/ }).count(), 0);
   await site.say('chat:plain-blocks', 'ben', 'In the list');
-  await entry(await site.open('flo', 'chat', {}), 'In the list').waitFor();
+  await entry(await site.render('flo', 'chat', {}), 'In the list').waitFor();
 });
 
 test('the place of an erased message names neither its author nor the app', async () => {
   const channel = await site.room('Leaving', 'jo', 'leaver');
   await site.say(channel, 'leaver', 'Bye');
-  const page = await site.open('jo', 'room', { channel });
+  const page = await site.render('jo', 'room', { channel });
   await message(page, 'Bye').getByText('Leaver').waitFor();
   await site.backend.deleteMember('leaver');
   const place = message(page, 'This message was deleted.');
   await place.getByText('Someone').waitFor();
-  assert.doesNotMatch(await place.innerText(), /Leaver|App/);
+  assert.doesNotMatch(await place.textContent(), /Leaver|App/);
 });
 
 test('what a blocked person has written in a group stays folded when only the two remain', async () => {
@@ -113,7 +113,7 @@ test('what a blocked person has written in a group stays folded when only the tw
   await until(Date.now, (now) => now > since, 'a later time');
   await site.say(channel, 'ben', 'Rude');
   await site.backend.removeMembership(channel, 'cy');
-  const page = await site.open('gil', 'room', { channel });
+  const page = await site.render('gil', 'room', { channel });
   await message(page, 'Earlier').waitFor();
   await message(page, 'Blocked message').waitFor();
 });
@@ -162,5 +162,5 @@ test("a blocked person's message never shows before the list of blocks arrives",
 test('messages show after all if the list of blocks does not arrive', async () => {
   const channel = await site.room('Stuck', 'ivy', 'cy');
   await site.say(channel, 'cy', 'Fine');
-  await message(await site.open('ivy', 'room', { channel }, { prepare: withholdBlocks }), 'Fine').waitFor();
+  await message(await site.render('ivy', 'room', { channel }, { prepare: withholdBlocks }), 'Fine').waitFor();
 });

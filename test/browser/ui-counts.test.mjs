@@ -33,7 +33,7 @@ async function open(scene, channel) {
     socket.on('framesent', ({ payload }) => frames.push(JSON.parse(payload)));
     socket.on('framereceived', ({ payload }) => received.push(JSON.parse(payload)));
   });
-  const page = await site.open('ada', scene, { channel }, { prepare });
+  const page = await site.render('ada', scene, { channel }, { prepare });
   return { page, received, sent: (wanted) => frames.filter(({ type }) => type === wanted).map(({ payload }) => payload) };
 }
 
@@ -71,7 +71,7 @@ test('earlier reactions are only loaded for a message that lacks some, once it i
   const channel = await site.room('All', 'ada');
   const popular = await site.say(channel, 'ben', 'Popular');
   await react(channel, popular, fans(150), '👍');
-  for (let i = 0; i < 30; i++) await site.say(channel, i % 2 ? 'ben' : 'cy', `Line ${i}`);
+  await site.sayMany(channel, 30, (i) => ({ from: i % 2 ? 'ben' : 'cy', text: `Line ${i}` }));
   await react(channel, await site.say(channel, 'ben', 'Ordinary'), fans(5), '👍');
   const { page, sent } = await open('room', channel);
   await button(message(page, 'Ordinary'), '👍 5').waitFor();
@@ -89,7 +89,7 @@ test('earlier reactions are only loaded for a message that lacks some, once it i
 test('"Seen by" counts the readers of a room of 300, also while over 100 are present', async () => {
   const members = fans(299);
   const channel = await site.room('All', 'ada');
-  await each(members, (member) => site.backend.addMembership(channel, member));
+  await site.backend.addMemberships(members.map((member) => ({ channel, member })));
   const mid = await site.say(channel, 'ada', 'News');
   await each(members.slice(40, -1), (member) => site.backend.markRead(member, channel, mid));
   const { page } = await open('named', channel);
@@ -108,21 +108,24 @@ test('"Seen by" counts the readers of a room of 300, also while over 100 are pre
 test('a room of over 500 has no "Seen by", and loads its members only once', async () => {
   const members = fans(500);
   const channel = await site.room('All', 'ada');
-  await each(members, (member) => site.backend.addMembership(channel, member));
+  await site.backend.addMemberships(members.map((member) => ({ channel, member })));
   await site.backend.markRead(members[0], channel, await site.say(channel, 'ada', 'News'));
   const { page, sent, received } = await open('room', channel);
   await joined(page);
-  const answer = await until(() => received.findIndex(({ payload }) => payload?.memberships), (at) => at >= 0, 'the members');
-  // The gateway may announce the last additions above only now, and a change during a request makes its answer stale.
-  const wasStale = received.slice(0, answer).some(({ type }) => type === 'starling:memberships');
+  // The gateway may announce the additions above only now, which makes the page ask again until it has an answer.
+  const answers = () => received.filter(({ payload }) => payload?.memberships).length;
+  await until(answers, (count) => count > 0 && count === sent('memberships').length, 'the members');
   await say(page, 'Hello');
   const mid = await latest(channel, 'Hello');
   const ben = await site.join(members[0], channel);
+  await page.getByText('2 here').waitFor();
+  const requests = sent('memberships').length;
   const announced = new Promise((resume) => ben.on('starling:memberships', resume));
   await site.backend.addMembership(channel, 'late');
   await Promise.all([announced, ben.markRead(mid)]);
   await ben.publish('reaction', { text: '👍' }, { about: mid });
   await button(page, '👍 1').waitFor();
   assert.equal(await page.getByText('Seen by').count(), 0);
-  assert.ok(sent('memberships').length <= (wasStale ? 2 : 1), 'later changes cause no request');
+  assert.equal(sent('memberships').length, requests, 'later changes cause no request');
+  assert.deepEqual(sent('memberships').filter(({ cursor }) => cursor), [], 'no further page is loaded');
 });

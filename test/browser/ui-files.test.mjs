@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { crc32, deflateSync } from 'node:zlib';
-import { checkMessage, filesOf } from '../../client/ui/dist/check.js';
+import { checkMessage } from '../../client/ui/dist/check.js';
 import { exif, SECRET, taggedJpeg } from '../../client/js/test/lib/pictures.mjs';
 import { until } from './lib/browser.mjs';
 import { ODD } from './lib/people.mjs';
@@ -32,9 +32,9 @@ const widthOf = (image) => until(() => image.evaluate((node) => node.naturalWidt
 const viewer = (page, name) => page.getByRole('dialog', { name });
 const bytesOf = async (channel, id) => Buffer.from(await site.backend.download(channel, id));
 
-async function open(member, scene = 'bare', options = {}) {
+async function open(member, scene = 'bare', { show = 'open', ...options } = {}) {
   const channel = await site.room('Launch', member, 'ben');
-  const page = await site.open(member, scene, { channel }, options);
+  const page = await site[show](member, scene, { channel }, options);
   await joined(page);
   return [page, channel];
 }
@@ -129,7 +129,7 @@ function expiring() {
 }
 
 test('a photo arrives without its location, has its size before it loads, and opens whole', async () => {
-  const [page, channel] = await open('ann');
+  const [page, channel] = await open('ann', 'bare', { mode: 'development' });
   const photo = await photoOf(page);
   assert.ok(photo.includes(SECRET));
   await button(page, 'Attach files').waitFor();
@@ -209,11 +209,8 @@ test('files are pasted and dropped, show their progress, and their message waits
   assert.deepEqual(files.map(({ name, size }) => [name, size]), [[`${'ü'.repeat(250)} .txt`, 6], ['empty.txt', 0]]);
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: /6 bytes/ }).click()]);
   assert.equal(readFileSync(await download.path(), 'utf8'), 'pasted');
-});
 
-test('a dropped folder is refused in words, and the file beside it is attached', async () => {
-  const [page] = await open('fol');
-  await button(page, 'Attach files').waitFor();
+  // A dropped folder is refused in words, and the file beside it is attached.
   await drop(page.getByRole('log'), `${ROOT}docs/images`, `${ROOT}LICENSE`);
   await page.getByRole('alert').getByText("A folder can't be attached.").waitFor();
   await page.locator('.st-uploads .st-small').waitFor();
@@ -225,7 +222,7 @@ test('a file that is attached offline is sent later, in a thread with its people
   const mid = await site.say(channel, 'ben', 'The chart?');
   let [isOnline, socket] = [true];
   const prepare = (page) => page.routeWebSocket(/\/ws/, (ws) => (isOnline ? (socket = ws).connectToServer() : ws.close()));
-  const page = await site.open('ola', 'thread', { channel, mid }, { prepare });
+  const page = await site.render('ola', 'thread', { channel, mid }, { prepare });
   await page.getByText('No replies yet.').waitFor();
   isOnline = false;
   await socket.close();
@@ -238,7 +235,7 @@ test('a file that is attached offline is sent later, in a thread with its people
 });
 
 test('a file that is too large, or over the allowance, is refused in words', async () => {
-  const [page] = await open('max');
+  const [page] = await open('max', 'bare', { show: 'render' });
   await choose(page, 'huge.bin', Buffer.alloc(12_000_001));
   await page.getByText('Too large: a file can have up to 12 MB.').waitFor();
   await choose(page, 'first.bin', Buffer.alloc(8_000_000));
@@ -254,7 +251,7 @@ test('files are only offered where the room has them, and the member may publish
   await site.backend.setMembership(channel, 'rex', { role: 'reader' });
   await site.backend.setMembership(plain, 'rex', {});
   for (const name of [channel, plain]) {
-    const page = await site.open('rex', 'bare', { channel: name });
+    const page = await site.render('rex', 'bare', { channel: name });
     await joined(page);
     assert.equal(await page.locator('input[type=file]').count(), 0);
   }
@@ -282,7 +279,7 @@ test("the gateway's type and name decide what is shown, whatever a payload claim
 });
 
 test('a video plays', async () => {
-  const [page, channel] = await open('vic');
+  const [page, channel] = await open('vic', 'bare', { mode: 'development' });
   await choose(page, 'Clip.webm', await videoOf(page));
   await say(page, 'Watch');
   await share(channel, 'And listen', await upload(channel, 'Talk.wav', wave()));
@@ -366,7 +363,7 @@ test('an old draft uploads its picture again if the preview is gone, and keeps a
 test('an old upload that is gone after a reload is not sent, from a draft or from the outbox', async () => {
   let [isOnline, socket] = [true];
   const prepare = (page) => page.routeWebSocket(/\/ws/, (ws) => (isOnline ? (socket = ws).connectToServer() : ws.close()));
-  const [page, channel] = await open('gus', 'bare', { prepare });
+  const [page, channel] = await open('gus', 'bare', { prepare, show: 'render' });
   for (const isQueued of [false, true]) {
     const text = isQueued ? 'Queued' : 'Drafted';
     await choose(page, 'Contract.pdf', Buffer.from('%PDF-1.4'));
@@ -391,7 +388,7 @@ test('an old upload that is gone after a reload is not sent, from a draft or fro
   }
 });
 
-test('a huge picture or preview waits for a click, whatever its payload claims', async () => {
+test('a huge picture or preview waits for a click, whatever its payload claims, and an animated PNG is a picture', async () => {
   const [page, channel] = await open('hal');
   await page.evaluate(() => document.addEventListener('load', ({ target }) => {
     if (target.naturalWidth > 4032 && target.checkVisibility({ visibilityProperty: true })) globalThis.wasPainted = true;
@@ -404,10 +401,8 @@ test('a huge picture or preview waits for a click, whatever its payload claims',
   await audit(page, 'files-huge');
   await button(page, 'Huge.png').click();
   assert.equal(await widthOf(viewer(page, 'Huge.png').getByRole('img')), 6000);
-});
+  await page.keyboard.press('Escape');
 
-test('an animated PNG is a picture', async () => {
-  const [page, channel] = await open('amy');
   const file = await upload(channel, 'Wave.png', png(64, 64, { isAnimated: true }));
   assert.match(file.type, /apng$/);
   await share(channel, '', file);
@@ -437,7 +432,7 @@ test('an old link that fails during an outage leaves the chat in its tab', async
 test('a long list of pictures only asks for those near the reader', async () => {
   const [channel, gate] = [await site.room('Launch', 'lee'), expiring()];
   const chart = await upload(channel, 'Chart.png', CHART);
-  for (let i = 0; i < 50; i++) await share(channel, `No. ${i}`, { ...chart, width: 400, height: 300 });
+  await site.sayMany(channel, 50, (i) => ({ payload: { text: `No. ${i}`, files: [{ ...chart, width: 400, height: 300 }] } }));
   const page = await site.open('lee', 'bare', { channel }, { prepare: gate.prepare });
   await widthOf(message(page, 'No. 49').locator('img'));
   await until(() => page.locator('.st-picture').count(), (count) => count === 50, 'the rows');
@@ -470,22 +465,13 @@ test('with upload and fileUrl, the gateway gets no file', async () => {
   assert.equal(gate.asked, 0);
 });
 
-test("checkMessage accepts a picture's size and preview, and filesOf drops wrong ones", () => {
-  const file = { id: 'a', name: 'a.png', size: 1, type: 'image/png' };
-  const messageWith = (fields) => ({ type: 'message', payload: { text: '', files: [{ ...file, ...fields }] } });
-  assert.ok(checkMessage(messageWith({ width: 4, height: 3, preview: 'b' })).accept);
-  for (const wrong of [{ width: 0 }, { width: '4' }, { height: 1.5 }, { height: 1e9 }, { width: null }, { preview: '../b' }, { preview: 7 }]) {
-    assert.deepEqual([checkMessage(messageWith(wrong)).accept, filesOf(messageWith(wrong))], [false, [file]]);
-  }
-});
-
 // It replaces the gateway, so it comes last.
 test('earlier files still load when no rule has files any more', async () => {
   const channel = await site.room('Archive', 'ann');
   const file = await site.backend.upload(channel, Buffer.from('Kept'), { name: 'Minutes.txt', from: 'ann' });
   await site.say(channel, 'ann', '', { payload: { text: '', files: [file, { ...file, id: 'of-an-app', name: 'Lost.txt' }] } });
   await site.startGateway('cluster.yaml');
-  const page = await site.open('ann', 'bare', { channel });
+  const page = await site.render('ann', 'bare', { channel });
   const link = page.getByRole('link', { name: /Minutes.txt/ });
   const address = await until(() => link.getAttribute('href'), Boolean, 'the address');
   assert.equal(await (await fetch(address)).text(), 'Kept');

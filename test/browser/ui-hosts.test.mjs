@@ -9,7 +9,7 @@ import { PHONE, PREACT, Site } from './lib/ui-site.mjs';
 import { act, button, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 const HOSTS = {
-  radix: "Radix's dialog", native: 'a native dialog', mui: "MUI's drawer", shadow: 'a shadow DOM', hidden: 'a popup',
+  radix: "Radix's dialog", native: 'a native dialog', mui: "MUI's drawer", shadow: "a shadow DOM in an app's popup",
 };
 // The hosts need inline styles.
 const POLICY = "default-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self' ws://127.0.0.1:*";

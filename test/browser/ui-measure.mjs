@@ -22,7 +22,7 @@ const PER_SECOND = 20;
 for (const name of ['Chat', 'UnreadBadge']) console.log(name, await sizeOf(name));
 console.log('styles.css', gzipSync(readFileSync(`${ROOT}client/ui/dist/styles.css`)).length);
 
-const site = await Site.start({ mode: 'production' });
+const site = await Site.start();
 
 /** Prints how long a slowed page's tasks take during some work, on the clock and on the CPU. */
 async function report(page, what, work) {

@@ -34,7 +34,7 @@ test("in a room of two, a reply to one's own message reaches the other person", 
     const channel = await site.room('Bike', 'buyer', ...others);
     for (const scene of ['bare', 'composer']) {
       const mid = await site.say(channel, 'buyer', '300?');
-      await say(await site.open('buyer', scene, { channel, thread: mid }), 'Make that 350', 'Reply');
+      await say(await site.render('buyer', scene, { channel, thread: mid }), 'Make that 350', 'Reply');
       assert.deepEqual((await sent(channel, 'Make that 350', mid)).payload.notify, notified, scene);
     }
   }
@@ -47,8 +47,8 @@ test('a reply reaches the author of its thread, who finds it, and reading clears
   await site.say(channel, 'cy', 'Almost', { about: mid });
   await site.say(channel, 'dee', '👍', { type: 'reaction', about: mid });
   await site.say(await site.room('Lunch', 'ann'), 'ann', 'Pizza?');
-  const [ann, badge] = [await site.open('ann', 'plain'), await site.open('ann', 'badge')];
-  const ben = await site.open('ben', 'bare', { channel, thread: mid });
+  const [ann, badge] = [await site.render('ann', 'plain'), await site.render('ann', 'badge')];
+  const ben = await site.render('ben', 'bare', { channel, thread: mid });
   await message(ben, 'Almost').waitFor();
   await say(ben, 'Yes', 'Reply');
   const reply = await sent(channel, 'Yes', mid);
@@ -81,7 +81,7 @@ test('a room without the rule sends no new field, and suggests nobody', async ()
   const channel = 'chat:plain';
   for (const member of ['pia', 'ben']) await site.backend.setMembership(channel, member, {});
   const mid = await site.say(channel, 'ben', 'Hello');
-  const page = await site.open('pia', 'bare', { channel, thread: mid });
+  const page = await site.render('pia', 'bare', { channel, thread: mid });
   await joined(page);
   await field(page, 'Reply').pressSequentially('@B');
   await page.keyboard.press('Enter');
@@ -92,14 +92,14 @@ test('a reply names those beyond the loaded page, and at most 50, also from a co
   const channel = await site.room('Launch', 'lou');
   const [long, crowded] = [await site.say(channel, 'author', 'Long'), await site.say(channel, 'author', 'Crowded')];
   await site.say(channel, 'early', 'First', { about: long });
-  for (let i = 0; i < 110; i++) await site.say(channel, 'ben', `No. ${i}`, { about: long });
-  for (let i = 0; i < 60; i++) await site.say(channel, `m${i}`, 'Me too', { about: crowded });
-  const page = await site.open('lou', 'thread', { channel, mid: long });
+  await site.sayMany(channel, 110, (i) => ({ text: `No. ${i}`, about: long }));
+  await site.sayMany(channel, 60, (i) => ({ from: `m${i}`, text: 'Me too', about: crowded }));
+  const page = await site.render('lou', 'thread', { channel, mid: long });
   await message(page, 'No. 109').waitFor();
   await say(page, 'One', 'Reply');
   assert.deepEqual((await sent(channel, 'One', long)).payload.notify, ['author', 'ben', 'early']);
 
-  const alone = await site.open('lou', 'alone', { channel, thread: crowded, mentionable: [{ id: 'zed', name: 'Zed' }] });
+  const alone = await site.render('lou', 'alone', { channel, thread: crowded, mentionable: [{ id: 'zed', name: 'Zed' }] });
   await alone.waitForFunction(() => globalThis.starling?.status.phase === 'online');
   await say(alone, '@Zed two', 'Reply');
   const { payload } = await sent(channel, '@Zed two', crowded);
@@ -111,7 +111,7 @@ test('replies that were written offline name their people, in order, also after 
   const mid = await site.say(channel, 'ben', 'Question');
   let [isOnline, socket] = [true];
   const prepare = (page) => page.routeWebSocket(/\/ws/, (ws) => (isOnline ? (socket = ws).connectToServer() : ws.close()));
-  const page = await site.open('ola', 'thread', { channel, mid }, { prepare });
+  const page = await site.render('ola', 'thread', { channel, mid }, { prepare });
   await page.getByText('No replies yet.').waitFor();
   isOnline = false;
   await socket.close();
@@ -148,7 +148,7 @@ async function awkward(channel, member) {
 test('a room alone leads to each thread with a mention, and reading clears them all', async () => {
   const channel = await site.room('Launch', 'rae');
   await awkward(channel, 'rae');
-  const page = await site.open('rae', 'bare', { channel, threads: false });
+  const page = await site.render('rae', 'bare', { channel, threads: false });
   await counts('rae', 5);
   await message(page, 'Liked').getByRole('button', { name: 'Thread New for you' }).waitFor();
   for (let left = 5; left > 0; left--) {
@@ -156,7 +156,7 @@ test('a room alone leads to each thread with a mention, and reading clears them 
     await counts('rae', left - 1);
     await button(page, 'Close the thread').click();
     // Until the focus is back, the button leaves out this thread, although the inbox may still list it.
-    await page.locator('.st-main:focus-within').waitFor();
+    await page.locator('.st-main:focus, .st-main :focus').waitFor();
   }
   await gone(page.locator('.st-at, .st-for-you').first());
 });
@@ -188,15 +188,15 @@ test('the list shows each mention, whatever its type or thread, and opening it c
 test('a jump finds an old mention, and a link to one clears it, unless nothing is to be marked', async () => {
   const channel = await site.room('Launch', 'jo');
   const mid = await mention(channel, 'jo', 'please look');
-  for (let i = 0; i < 80; i++) await site.say(channel, 'ben', `No. ${i}`);
-  const watcher = await site.open('jo', 'plain', { markRead: false }, { colorScheme: 'dark' });
+  await site.sayMany(channel, 80, (i) => ({ text: `No. ${i}` }));
+  const watcher = await site.render('jo', 'plain', { markRead: false }, { colorScheme: 'dark' });
   await button(watcher, 'Mentions 1 unread mention').click();
   await found(watcher, 'please look').locator('.st-entry').click();
   await comesIntoView(message(watcher, 'please look').and(watcher.locator('[data-target=true]')));
   assert.equal(await watcher.getByRole('button', { name: /^Mark/ }).count(), 0);
   await audit(watcher, 'mentions-dark');
   await counts('jo', 1);
-  await site.open('jo', 'bare', { channel, message: mid });
+  await site.render('jo', 'bare', { channel, message: mid });
   await counts('jo', 0);
   assert.equal((await site.backend.unread('jo', [channel])).unread[channel], 80);
 });
@@ -207,7 +207,7 @@ test('an unseen mention is not cleared by the opening of a chat or a long thread
   const channel = await site.room('Launch', 'fay');
   const mid = await site.say(channel, 'ben', 'Root');
   await mention(channel, 'fay', 'decide this', { about: mid });
-  for (let i = 0; i < 80; i++) await site.say(channel, 'cy', `No. ${i}`, { about: mid });
+  await site.sayMany(channel, 80, (i) => ({ from: 'cy', text: `No. ${i}`, about: mid }));
   await notify(channel, 'fay', 'The last word', { about: mid });
   await counts('fay', 2);
   const page = await site.open('fay', 'plain');
@@ -232,7 +232,7 @@ test('a link with only the mid of a reply opens its thread', async () => {
   const channel = await site.room('Launch', 'lin');
   const message = await notify(channel, 'lin', 'The answer', { about: await site.say(channel, 'lin', 'Root') });
   await counts('lin', 1);
-  const page = await site.open('lin', 'bare', { channel, message });
+  const page = await site.render('lin', 'bare', { channel, message });
   await thread(page).locator('[data-target=true]', { hasText: 'The answer' }).waitFor();
   await counts('lin', 0);
   await button(page, 'Close the thread').click();
@@ -240,10 +240,11 @@ test('a link with only the mid of a reply opens its thread', async () => {
 });
 
 test('one click clears the mentions of over 100 rooms', async () => {
-  await Promise.all(Array.from({ length: 130 }, async () => notify(await site.room('Room', 'man'), 'man', 'Hi', { about: 'x' })));
+  const channels = await site.rooms(Array(130).fill('Room'), 'man');
+  await site.sayMany(undefined, 130, (i) => ({ channel: channels[i], about: 'x', payload: { text: 'Hi', notify: ['man'] } }));
   const total = (count) => until(() => site.backend.inbox('man'), ({ mentions }) => mentions === count, `${count} mentions`);
   await total(130);
-  const page = await site.open('man', 'mentions');
+  const page = await site.render('man', 'mentions');
   await found(page, 'Hi').first().waitFor();
   await button(page, 'Mark all as read').click();
   await total(0);
@@ -254,10 +255,10 @@ test('muted rooms and those of later pages come first, and one click clears all'
   const mid = await site.say(old, 'max', 'Long ago');
   await site.backend.updateMembership(muted, 'max', { muted: true });
   await mention(muted, 'max', 'wake up');
-  for (let i = 0; i < 110; i++) await site.room(`Room ${i}`, 'max');
-  for (let i = 0; i < 55; i++) await notify(old, 'max', `Reply ${i}`, { about: mid });
+  await site.rooms(Array.from({ length: 110 }, (_, i) => `Room ${i}`), 'max');
+  await site.sayMany(old, 55, (i) => ({ about: mid, payload: { text: `Reply ${i}`, notify: ['max'] } }));
   await counts('max', 56);
-  const page = await site.open('max', 'plain', { place: null });
+  const page = await site.render('max', 'plain', { place: null });
   await until(() => titles(page), (all) => `${all.slice(0, 2)}` === 'Muted,Old', 'the first rooms');
   await audit(page, 'mentions-rooms');
   await button(page, 'Mentions 56 unread mentions').click();
@@ -270,7 +271,7 @@ test('muted rooms and those of later pages come first, and one click clears all'
 });
 
 test('<Mentions> works alone, stays current, and survives any payload', async () => {
-  const page = await site.open('una', 'mentions', {}, { viewport: { width: 380, height: 600 } });
+  const page = await site.render('una', 'mentions', {}, { viewport: { width: 380, height: 600 } });
   await page.getByText('No mentions yet').waitFor();
   const [one, two] = [await site.room('One', 'una'), await site.room('Two', 'una')];
   for (const odd of ODD) await site.say(two, 'ben', '', { info: { name: [7] }, payload: { ...Object(odd), files: odd, notify: ['una'] } });
@@ -293,7 +294,7 @@ test('after "@", the members whose names are known are suggested, and a choice r
   await site.say(channel, 'zara', 'I have left');
   await site.say(channel, 'zoë', 'Hello');
   await site.join('zed', channel);
-  const page = await site.open('sam', 'bare', { channel });
+  const page = await site.render('sam', 'bare', { channel });
   await page.getByText('2 here').waitFor();
   await message(page, 'Hello').waitFor();
   await field(page).pressSequentially('Hi @');
@@ -307,21 +308,13 @@ test('after "@", the members whose names are known are suggested, and a choice r
 
 test('a thread suggests its authors in a large room, and a name that is typed in full counts', async () => {
   const channel = await site.room('Large', 'al', 'zoe');
-  await Promise.all(Array.from({ length: 110 }, (_, i) => site.backend.setMembership(channel, `m${i}`, {})));
+  await site.backend.addMemberships(Array.from({ length: 110 }, (_, i) => ({ channel, member: `m${i}` })));
   const mid = await site.say(channel, 'al', 'Question');
   await site.say(channel, 'zoe', 'Answer', { about: mid });
-  const page = await site.open('al', 'own', { channel, thread: mid });
+  const page = await site.render('al', 'own', { channel, thread: mid });
   await message(page, 'Answer').waitFor();
   await field(page, 'Reply').pressSequentially('@Zoe');
   await page.getByRole('option').waitFor();
   await field(page, 'Reply').pressSequentially(', thanks\n');
   assert.deepEqual((await sent(channel, '@Zoe, thanks', mid)).payload.mentions.map(({ id }) => id), ['zoe']);
-});
-
-test('checkMessage accepts up to 50 ids in notify', () => {
-  const accepts = (value, options) => checkMessage({ type: 'message', payload: { text: 'Hi', notify: value } }, options).accept;
-  const wrong = ['ann', [7], [{ id: 'ann' }], Array(51).fill('ann'), ['a'.repeat(256)]];
-  assert.deepEqual([accepts(Array(50).fill('ann')), ...wrong.map((value) => accepts(value))], [true, ...wrong.map(() => false)]);
-  assert.ok(accepts(true, { fields: ['notify'] }), "an app's own field of that name");
-  assert.ok(accepts(null), 'as in a message that was imported from SQL');
 });

@@ -7,7 +7,7 @@ import { until } from './lib/browser.mjs';
 import { FILES_POLICY, PHONE, ROOT, Site } from './lib/ui-site.mjs';
 
 const AVATARS = { ada: 2, edsger: 4, grace: 5 };
-const site = await Site.start({ mode: 'production', manifest: 'features.yaml', policy: FILES_POLICY });
+const site = await Site.start({ manifest: 'features.yaml', policy: FILES_POLICY });
 const { backend, infoOf } = site;
 site.infoOf = (id) => ({ ...infoOf(id), avatar: `/avatars/${AVATARS[id]}.svg` });
 

@@ -38,7 +38,7 @@ async function swipe(target, right, down = 0) {
 test('the keyboard quotes a message, its author is notified, and the quote follows edits and deletions', async () => {
   const channel = await site.room('Launch', 'ann', 'ben');
   const mid = await site.say(channel, 'ben', 'Shall we launch on **Friday**?');
-  const page = await site.open('ann', 'room', { channel }, { colorScheme: 'dark' });
+  const page = await site.render('ann', 'room', { channel }, { colorScheme: 'dark' });
   await joined(page);
   await row(page, mid).focus();
   await button(page, 'Quote').press('Enter');
@@ -73,7 +73,7 @@ test('a quote stays in the draft of its room, which stores no copy of it', async
   await site.say(await site.room('Other', 'bea'), 'ben', 'Elsewhere');
   const channel = await site.room('Launch', 'bea');
   const mid = await site.say(channel, 'ben', 'A secret');
-  const page = await site.open('bea', 'plain');
+  const page = await site.render('bea', 'plain');
   await joined(page);
   await act(row(page, mid), 'Quote');
   await entry(page, 'Other').click();
@@ -90,7 +90,7 @@ test('a quote stays in the draft of its room, which stores no copy of it', async
   assert.deepEqual([quote, notify, files.length], [mid, ['ben'], 1]);
 });
 
-for (const where of ['room', 'thread']) {
+for (const [where, show] of [['room', 'open'], ['thread', 'render']]) {
   test(`in a ${where}, quotes lead to their originals, loaded or not, and there is a way back`, async () => {
     const channel = await site.room('Launch', 'cy');
     const about = where === 'thread' ? await site.say(channel, 'ben', 'Start') : undefined;
@@ -99,7 +99,7 @@ for (const where of ['room', 'thread']) {
     const near = await quoting(channel, 'dan', 'Nearby', far, { about });
     await fill(channel, 30, { about });
     const last = await quoting(channel, 'ben', 'The answer', near, { about });
-    const page = await site.open('cy', where, { channel, mid: about });
+    const page = await site[show]('cy', where, { channel, mid: about });
     await row(page, last).getByRole('button', { name: /Nearby/ }).press('Enter');
     await hasFocus(row(page, near));
     await row(page, near).getByRole('button', { name: /Far away/ }).click();
@@ -122,7 +122,7 @@ for (const where of ['room', 'thread']) {
     const about = where === 'thread' ? await site.say(channel, 'ben', 'Start') : undefined;
     const far = await site.say(channel, 'ben', 'Far away', { about });
     for (let i = 0; i < 3; i++) await fill(channel, 100, { about });
-    const page = await site.open('cy', where, about ? { channel, mid: about, reply: far } : { channel, message: far });
+    const page = await site.render('cy', where, about ? { channel, mid: about, reply: far } : { channel, message: far });
     for (const text of ['Agreed', 'Once more']) {
       await act(row(page, far), 'Quote');
       await say(page, text, about && 'Reply');
@@ -139,7 +139,7 @@ test('a result of a search leads to its message again after a quote has led away
   for (let i = 0; i < 3; i++) await fill(channel, 100);
   const found = await quoting(channel, 'ben', 'A needle', far);
   await until(() => site.backend.search('cy', 'needle'), ({ messages }) => messages.length > 0, 'the index');
-  const page = await site.open('cy', 'room', { channel });
+  const page = await site.render('cy', 'room', { channel });
   for (let i = 0; i < 2; i++) {
     await button(page, 'Search this room').click();
     await page.getByRole('dialog').getByRole('searchbox').fill('needle');
@@ -172,7 +172,7 @@ test("neither a button nor a quote appears if the app or the room's rule has no 
   await site.backend.setMembership('chat:plain-quotes', 'ed', {});
   for (const props of [{ channel: await site.room('Launch', 'ed'), quotes: false }, { channel: 'chat:plain-quotes' }]) {
     const mid = await quoting(props.channel, 'ben', 'An answer', await site.say(props.channel, 'ben', 'A question'));
-    const page = await site.open('ed', 'room', props);
+    const page = await site.render('ed', 'room', props);
     await joined(page);
     await row(page, mid).hover();
     await button(page, 'React').waitFor();

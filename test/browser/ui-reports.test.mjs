@@ -34,7 +34,7 @@ test('a member reports a message of somebody else, where the rule allows that', 
   const channel = await moderated('Market');
   const mid = await site.say(channel, 'ben', 'Pay me outside the app');
   await site.say(channel, 'ann', 'No, thanks');
-  const page = await site.open('ann', 'room', { channel }, { ...PHONE, colorScheme: 'dark' });
+  const page = await site.render('ann', 'room', { channel }, { ...PHONE, colorScheme: 'dark' });
   await joined(page);
   await message(page, 'No, thanks').focus();
   await button(page, 'Edit').waitFor();
@@ -52,7 +52,7 @@ test('a member reports a message of somebody else, where the rule allows that', 
   await site.backend.setMembership('chat:plain', 'ann', {});
   await site.say('chat:plain', 'ben', 'Pay me here, too');
   for (const props of [{ channel: 'chat:plain' }, { channel, reporting: false }]) {
-    const other = await site.open('ann', 'room', props);
+    const other = await site.render('ann', 'room', props);
     await joined(other);
     await message(other, 'Pay me').hover();
     await button(other, 'Reply in a thread').waitFor();
@@ -66,7 +66,7 @@ test('the form says why a report has failed, and keeps the reason', async () => 
   const room = (await site.connect('flo')).channel(channel);
   for (const { mid } of (await site.backend.publishBatch(messages)).results) await report(room, mid);
   await site.say(channel, 'ben', 'One more');
-  const page = await site.open('flo', 'room', { channel });
+  const page = await site.render('flo', 'room', { channel });
   await joined(page);
   await act(message(page, 'One more'), 'Report');
   await page.keyboard.type('Spam');
@@ -78,7 +78,7 @@ test('the form says why a report has failed, and keeps the reason', async () => 
 test('the queue shows the evidence with its files, and two moderators never handle one report', async () => {
   const channel = await moderated('Bikes for sale', 'mo', 'pat');
   const mo = await site.open('mo', 'reports', {}, { viewport: { width: 900, height: 900 } });
-  const pat = await site.open('pat', 'reports', { channel }, { ...PHONE, colorScheme: 'dark' });
+  const pat = await site.render('pat', 'reports', { channel }, { ...PHONE, colorScheme: 'dark' });
   for (const page of [mo, pat]) await page.getByText('No open reports').waitFor();
   const picture = readFileSync(`${ROOT}docs/images/ui-rooms.png`);
   const file = await site.backend.upload(channel, picture, { name: 'proof.png', from: 'ben' });

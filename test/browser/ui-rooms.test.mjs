@@ -14,11 +14,11 @@ afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser repo
 test('the list shows the draft of a room that is not open, until it is sent', async () => {
   await site.say(await site.room('Other', 'ann'), 'ben', 'Elsewhere');
   await site.say(await site.room('Launch', 'ann'), 'ben', 'When?');
-  const page = await site.open('ann', 'plain');
+  const page = await site.render('ann', 'plain');
   await field(page).fill('On **Friday**');
   await entry(page, /Launch.*When/).waitFor();
   await entry(page, 'Other').click();
-  await entry(page, /Launch.*Draft: On Friday/).waitFor();
+  await entry(page, /Launch.*Draft ?: On Friday/).waitFor();
   await page.reload();
   await entry(page, 'Draft').waitFor();
   await audit(page, 'draft');
@@ -33,7 +33,7 @@ test('marking a room as unread closes it and counts on all devices, until it is 
   const channel = await site.room('Launch', 'bea');
   await site.say(channel, 'bea', 'My own note');
   const badge = (within) => within.getByRole('img', { name: '1 unread' });
-  const [total, desktop] = [await site.open('bea', 'badge'), await site.open('bea', 'plain')];
+  const [total, desktop] = [await site.render('bea', 'badge'), await site.render('bea', 'plain')];
   await message(desktop, 'My own note').click();
   const phone = await site.open('bea', 'plain', {}, { ...PHONE, colorScheme: 'dark' });
   await entry(phone, 'Launch').tap();
@@ -45,8 +45,9 @@ test('marking a room as unread closes it and counts on all devices, until it is 
   await badge(total).waitFor();
 
   // It was open there all the time, and does not open itself now.
+  const address = desktop.url();
   await desktop.goto('about:blank');
-  await desktop.goto(await site.addressOf('plain'));
+  await desktop.goto(address);
   await badge(entry(desktop, 'Launch')).waitFor();
   await desktop.getByText('Choose a chat').waitFor();
   await entry(desktop, 'Launch').click();
@@ -56,7 +57,7 @@ test('marking a room as unread closes it and counts on all devices, until it is 
 });
 
 test("a room that can't be closed is not offered to be marked", async () => {
-  const page = await site.open('cy', 'room', { channel: await site.room('Launch', 'cy') });
+  const page = await site.render('cy', 'room', { channel: await site.room('Launch', 'cy') });
   await button(page, 'Settings').click();
   await button(page, 'Mute').waitFor();
   assert.equal(await button(page, 'Mark as unread').count(), 0);

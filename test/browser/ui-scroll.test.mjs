@@ -49,7 +49,7 @@ test('deleted messages in a row become one line, which keeps the focus, unless t
   for (const text of ['Asked', 'One', 'Two', 'Three', 'Stays']) mids.push(await site.say(channel, 'ben', text));
   await site.say(channel, 'cai', 'Answered', { about: mids[0] });
   for (const mid of mids.slice(0, 3)) await site.backend.deleteMessage(channel, mid);
-  const page = await site.open('ben', 'room', { channel });
+  const page = await site.render('ben', 'room', { channel });
   await message(page, 'Three').waitFor();
   assert.equal(await message(page, 'This message was deleted.').count(), 3);
 
@@ -134,7 +134,9 @@ test('new messages push away neither an open editor nor the emojis of a message'
     await act(row, action);
     if (action === 'React') await button(page, 'More emojis').click();
     await control.and(page.locator(':focus')).waitFor();
-    for (let i = 1; i <= 80; i += 1) await site.say(channel, `p${i % 2}`, `New ${i}.`);
+    for (let sent = 0; sent < 80; sent += 4) {
+      await site.sayMany(channel, 4, (i) => ({ from: `p${i % 2}`, text: `New ${sent + i}.` }));
+    }
     await button(page, /\d+ new messages/).waitFor();
     await frames(page, 30);
     assert.ok(await inView(row), action);

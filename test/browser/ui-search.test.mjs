@@ -55,7 +55,7 @@ test("a room's data gives the title, and a membership's takes precedence field b
   const channel = await site.room(undefined, 'tia');
   await site.backend.setMembership(channel, 'tom', { data: { title: 'Mine' } });
   await site.backend.setRoom(channel, { title: 'Launch', topic: 'Friday' });
-  const [tia, tom] = [await site.open('tia', 'plain'), await site.open('tom', 'data')];
+  const [tia, tom] = [await site.render('tia', 'plain'), await site.render('tom', 'data')];
   await tia.getByRole('heading', { name: 'Launch' }).waitFor();
   await entry(tom, /Mine, Friday/).waitFor();
   await site.backend.setRoom(channel, { title: 'Landing', closed: true });
@@ -68,7 +68,7 @@ test('the keyboard finds rooms and messages, and jumps to an old message and int
   const mid = await site.say(channel, 'ben', 'Two **invoices** for March are still open.');
   const file = { id: 'a', name: 'Invoice_Q3.pdf', size: 1, type: 'application/pdf' };
   await site.say(channel, 'cy', `${'This is a long story. '.repeat(40)}The last invoice came late. ${'And so on. '.repeat(40)}`, { about: mid });
-  for (let i = 0; i < 70; i++) await site.say(channel, 'ben', `Filler ${i}`);
+  await site.sayMany(channel, 70, (i) => ({ text: `Filler ${i}` }));
   await site.say(other, 'ann', '', { payload: { text: 'Here it is', files: [file] } });
   await indexed('ann', 'invoice', 3);
   const page = await site.open('ann', 'plain');
@@ -140,8 +140,8 @@ test('rooms are found on later pages and among the hidden ones', async () => {
   const hidden = await site.room('Quokka hidden', 'max');
   await (await site.connect('max')).channel(hidden).request('membership', { hidden: true });
   await site.room('Quokka old', 'max');
-  for (let i = 0; i < 110; i++) await site.room(`Room ${i}`, 'max');
-  const page = await site.open('max', 'search');
+  await site.rooms(Array.from({ length: 110 }, (_, i) => `Room ${i}`), 'max');
+  const page = await site.render('max', 'search');
   await box(page).fill('qu');
   await marks(page, 'Qu,Qu');
   await box(page).fill('room 10');
@@ -156,7 +156,7 @@ test('results only have what a filter and the rooms show, and Enter searches aga
   for (const type of ['notice', 'poll', 'offer']) await site.say(channel, 'ben', `The walrus ${type}`, { type });
   const mid = await site.say(channel, 'ben', 'Another walrus');
   await indexed('flo', 'walrus', 5);
-  const page = await site.open('flo', 'open');
+  const page = await site.render('flo', 'open');
   await box(page).fill('walrus');
   await marks(page, 'walrus,walrus');
   await site.backend.deleteMessage(channel, mid);
@@ -185,11 +185,11 @@ test('on a phone, from right to left and in the dark, the way back leads to the 
 test('without search, a chat has no field, and a room says that it can\'t be searched', async () => {
   await site.backend.setMembership('chat:plain', 'ole', {});
   const prepare = changing((payload) => payload.features &&= payload.features.filter((name) => name !== 'search'));
-  for (const page of [await site.open('ole', 'plain', {}, { prepare }), await site.open('ole', 'plain', { search: false })]) {
+  for (const page of [await site.render('ole', 'plain', {}, { prepare }), await site.render('ole', 'plain', { search: false })]) {
     await joined(page);
     assert.equal(await box(page).count(), 0);
   }
-  const page = await site.open('ole', 'search', { channel: 'chat:plain' });
+  const page = await site.render('ole', 'search', { channel: 'chat:plain' });
   await box(page).fill('anything');
   await page.getByRole('alert').getByText("Messages can't be searched").waitFor();
 });
@@ -198,7 +198,7 @@ test('the query and its results vanish at a sign-out', async () => {
   await site.say(await site.room('Secret plans', 'sam'), 'ben', 'A secret');
   await site.room('Lobby', 'eve');
   await indexed('sam', 'secret');
-  const page = await site.open('sam', 'search');
+  const page = await site.render('sam', 'search');
   await box(page).fill('secret');
   await marks(page, 'Secret,secret');
   await page.evaluate(() => globalThis.starling.close());
@@ -219,7 +219,7 @@ test('a member with a hidden past reads, answers and clears a thread whose first
   await site.say(channel, 'ben', 'Welcome');
   const notify = (text, type = 'message') => site.say(channel, 'ben', '', { type, about: mid, payload: { text, notify: ['sue'] } });
   await notify('> A quote\n\nWhen can you deliver?');
-  const page = await site.open('sue', 'plain');
+  const page = await site.render('sue', 'plain');
   await unreadMentions('sue', 1);
   await entry(page, /Order/).click();
   await button(page, 'A thread with news for you').click();
@@ -250,13 +250,12 @@ test('a member with a hidden past reads, answers and clears a thread whose first
   await entry(page, /Reacted with/).click();
   await page.getByText('This message is not available.').waitFor();
   await unreadMentions('sue', 0);
-  await page.locator('.st-missing').evaluate((node) => Promise.all(node.getAnimations().map(({ finished }) => finished)));
   await audit(page, 'hidden-link');
   await button(page, 'Close').click();
   await gone(page.locator('.st-missing'));
   await hasFocus(message(page, 'Welcome'));
 
-  const linked = await site.open('sue', 'bare', { channel, message: mid, thread: mid, reply: early });
+  const linked = await site.render('sue', 'bare', { channel, message: mid, thread: mid, reply: early });
   await thread(linked).getByText('This message is not available.').waitFor();
   await message(thread(linked), 'Thanks').waitFor();
   for (const one of [page, linked]) assert.doesNotMatch(await one.content(), /margin (is|of)/);
@@ -267,10 +266,9 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: { ...PHONE,
     const [channel, other] = [await site.room('Launch plans', device), await site.room('Other', device)];
     await site.say(channel, 'ben', 'The walrus is here');
     await site.say(other, 'ben', 'The walrus is elsewhere');
-    await site.backend.publishBatch(Array.from({ length: 80 }, (_, i) => (
-      { channel, type: 'message', from: 'ben', payload: { text: `Filler ${i}` } })));
+    await site.sayMany(channel, 80, (i) => ({ text: `Filler ${i}` }));
     await indexed(device, 'walrus', 2);
-    const page = await site.open(device, 'room', { channel }, options);
+    const page = await site[options.isMobile ? 'open' : 'render'](device, 'room', { channel }, options);
     const opener = button(page, 'Search this room');
     await opener.press('Enter');
     await hasFocus(box(page));
@@ -293,7 +291,7 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: { ...PHONE,
 test("a room's header has no search if the app or the room's rule has none", async () => {
   await site.backend.setMembership('chat:plain-header', 'hal', {});
   for (const props of [{ channel: await site.room('Launch', 'hal'), search: false }, { channel: 'chat:plain-header' }]) {
-    const page = await site.open('hal', 'room', props);
+    const page = await site.render('hal', 'room', props);
     await joined(page);
     assert.equal(await button(page, 'Search this room').count(), 0);
   }

@@ -18,7 +18,7 @@ const rooms = (member, ...titles) => Promise.all(titles.map((title) => site.room
 test("a blocked person's message makes no sound", async () => {
   const [channel, loud, other] = await rooms('zoe', 'Open', 'Loud', 'Other');
   await site.backend.block('zoe', 'ben');
-  const page = await site.open('zoe', 'parts', { channel }, { prepare: listen });
+  const page = await site.render('zoe', 'parts', { channel }, { prepare: listen });
   await button(page, 'Blocked people').waitFor();
   await site.say(loud, 'ben', 'Noise');
   await entry(page, 'Blocked message').waitFor();
@@ -32,7 +32,7 @@ test('only a new message of somebody else that is neither in view nor muted make
   await site.backend.setMembership(muted, 'ann', { muted: true });
   await site.say(other, 'ben', 'Earlier');
   await site.say(mine, 'ben', 'Unread');
-  const page = await site.open('ann', 'parts', { channel: open }, { prepare: listen });
+  const page = await site.render('ann', 'parts', { channel: open }, { prepare: listen });
   await Promise.all([joined(page), entry(page, 'Earlier').waitFor()]);
   await site.say(open, 'ben', 'In view');
   await site.say(muted, 'ben', 'Noise');
@@ -81,7 +81,7 @@ test('messages that were missed while offline make no sound', async () => {
     await listen(page);
     await page.routeWebSocket(/\/ws/, (ws) => (isOnline ? (socket = ws).connectToServer() : ws.close()));
   };
-  const page = await site.open('cy', 'parts', { channel: open }, { prepare });
+  const page = await site.render('cy', 'parts', { channel: open }, { prepare });
   await joined(page);
   await page.evaluate('starling.setInFront(false)');
   isOnline = false;
@@ -97,8 +97,8 @@ test('messages that were missed while offline make no sound', async () => {
 
 test('the member can turn the sound off, and so can the app, and the event stays', async () => {
   const [open, other] = await rooms('di', 'Open', 'Other');
-  const page = await site.open('di', 'chat', { place: { channel: open } }, { prepare: listen });
-  const quiet = await site.open('di', 'chat', { place: { channel: open }, sound: false }, { prepare: listen });
+  const page = await site.render('di', 'chat', { place: { channel: open } }, { prepare: listen });
+  const quiet = await site.render('di', 'chat', { place: { channel: open }, sound: false }, { prepare: listen });
   await button(page, 'Settings').click();
   await button(page, 'Turn all sounds off').click();
   await page.reload();

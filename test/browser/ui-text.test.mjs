@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { until } from './lib/browser.mjs';
 import { PHONE, Site } from './lib/ui-site.mjs';
-import { audit, button, entry, field, gone, joined, message } from './lib/ui-steps.mjs';
+import { audit, button, entry, field, gone, joined, message, withStyles } from './lib/ui-steps.mjs';
 
 let site;
 before(async () => { site = await Site.start({ scenes: 'text' }); });
@@ -15,7 +15,7 @@ afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser repo
 const translate = (page) => page.evaluate(() => {
   const [walker, texts] = [document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), []];
   while (walker.nextNode()) texts.push(walker.currentNode);
-  for (const text of texts.filter(({ parentElement }) => parentElement.translate && !parentElement.closest('font, textarea'))) {
+  for (const text of texts.filter(({ parentElement }) => !parentElement.closest('font, textarea, [translate=no]'))) {
     text.replaceWith(Object.assign(document.createElement('font'), { textContent: text.data.toUpperCase() }));
   }
 });
@@ -24,7 +24,7 @@ test('a translated page shows edits, previews and growing messages, and keeps wh
   const channel = await site.room('Translated', 'ann', 'ben');
   const textWith = (time) => `At ${time} **sharp**\n- or ${time} *too*\n\n|a|\n|-|\n|by ${time} \`x\`|\n\`\`\`js\nlet ${time} = 1\n\`\`\``;
   const mid = await site.say(channel, 'ben', textWith('five'));
-  const page = await site.open('ann', 'chat');
+  const page = await site.render('ann', 'chat');
   await message(page, 'five').waitFor();
   await entry(page, 'five').waitFor();
   const ben = await site.join('ben', channel);
@@ -49,7 +49,7 @@ test('a translated page shows edits, previews and growing messages, and keeps wh
 
 test("a field named state hides no edit, and the end of a bot's answer is none", async () => {
   const channel = await site.room('Edits', 'cat', 'ben');
-  const [page, ben] = [await site.open('cat', 'room', { channel }), await site.join('ben', channel)];
+  const [page, ben] = [await site.render('cat', 'room', { channel }), await site.join('ben', channel)];
   for (const [i, fields] of [{ state: 'CA' }, { state: 'done', items: [] }].entries()) {
     const { mid } = await ben.publish('message', { text: 'Ten', ...fields });
     await ben.edit(mid, { text: `Offer ${i}`, ...fields });
@@ -67,7 +67,7 @@ test('of a huge text, the page only has the start until the reader unfolds it', 
   const channel = await site.room('Huge', 'dan');
   const text = `${'*a* '.repeat(15_000)}end`;
   for (const one of [text, '- b\n'.repeat(400), `c${'\u0301'.repeat(3_000)}`]) await site.say(channel, 'ben', one);
-  const page = await site.open('dan', 'room', { channel });
+  const page = await site.render('dan', 'room', { channel });
   await button(page, 'Show more').nth(1).waitFor();
   assert.deepEqual((await page.locator('.st-text').allTextContents()).map(({ length }) => length), [4_000, 153, 31]);
   await button(page, 'Show more').first().click();
@@ -76,7 +76,7 @@ test('of a huge text, the page only has the start until the reader unfolds it', 
 
 test('two namesakes are told apart, mentioned and marked, and a finished mention asks for nobody', async () => {
   const channel = await site.room('Kims', 'eve', 'kim1', 'kim2');
-  const page = await site.open('eve', 'room', { channel });
+  const page = await site.render('eve', 'room', { channel });
   await joined(page);
   for (const [index, rest] of [[1, 'and '], [0, 'please look']]) {
     await field(page).pressSequentially('@K');
@@ -93,13 +93,13 @@ test('two namesakes are told apart, mentioned and marked, and a finished mention
 
   const [{ payload }] = await until(async () => (await site.backend.history(channel)).messages, ({ length }) => length, 'the message');
   assert.deepEqual([payload.text, payload.mentions.map(({ id }) => id)], ['@Kim and @Kim please look, @Lee too', ['kim2', 'kim1', 'lee']]);
-  const kim = await site.open('kim1', 'room', { channel });
+  const kim = await site.render('kim1', 'room', { channel });
   await kim.locator('.st-mention[data-me=true]').waitFor();
   assert.deepEqual(await kim.locator('.st-mention').evaluateAll((all) => all.map(({ dataset }) => dataset.me)), ['false', 'true', 'false']);
 });
 
 test('a slow findPeople does not get the sentence after a name', async () => {
-  const page = await site.open('ida', 'room', { channel: await site.room('Slow', 'ida') });
+  const page = await site.render('ida', 'room', { channel: await site.room('Slow', 'ida') });
   await page.evaluate(() => { globalThis.slowness = new Promise((answer) => { globalThis.answer = answer; }); });
   await field(page).pressSequentially('@Lee my password');
   await page.evaluate(() => globalThis.answer());
@@ -112,9 +112,10 @@ test('lists and quotes have their marks on the side where their text begins', as
   const channel = await site.room('Sides', 'fay');
   for (const word of ['مرحبا بكم', 'Hello']) await site.say(channel, 'ben', `${word}\n- ${word}\n  - ${word}\n1. ${word}\n> ${word}`);
   for (const dir of ['ltr', 'rtl']) {
-    const page = await site.open('fay', 'room', { channel }, { dir });
+    const page = await site.render('fay', 'room', { channel }, { dir });
     await message(page, 'Hello').waitFor();
-    const sides = await page.locator('.st-item, .st-quote').evaluateAll((all) => all.map((one) => getComputedStyle(one).direction));
+    const sides = await (await withStyles(page)).locator('.st-item, .st-quote')
+      .evaluateAll((all) => all.map((one) => getComputedStyle(one).direction));
     assert.equal(sides.join(' '), 'rtl rtl rtl rtl ltr ltr ltr ltr');
     await audit(page, `sides-${dir}`);
   }
@@ -126,15 +127,16 @@ test('no number or sign of a list is clipped, or missing from the preview', asyn
   await site.say(channel, 'ben', '123456789. مرحبا');
   await site.say(channel, 'ben', lines.join('\n'));
   for (const [layout, dir] of [['rows', 'ltr'], ['bubbles', 'rtl']]) {
-    const page = await site.open('hal', 'chat', { layout }, { ...PHONE, dir });
+    const page = await site.render('hal', 'chat', { layout }, { ...PHONE, dir });
     await entry(page, lines.join(' ')).click();
     await message(page, 'März').waitFor();
-    const copied = await message(page, 'März').locator('.st-text').evaluate((text) => {
+    const styled = await withStyles(page);
+    const copied = await message(styled, 'März').locator('.st-text').evaluate((text) => {
       getSelection().selectAllChildren(text);
       return `${getSelection()}`;
     });
     assert.deepEqual(copied.split(/\n+/).slice(0, 4), lines.slice(0, 4));
-    const clipped = await page.locator('.st-text').evaluateAll((texts) => texts.flatMap((text) => {
+    const clipped = await styled.locator('.st-text').evaluateAll((texts) => texts.flatMap((text) => {
       const [frame, range] = [text.getBoundingClientRect(), document.createRange()];
       return [...text.querySelectorAll('li')].filter((item) => {
         range.selectNodeContents(item);
@@ -148,7 +150,7 @@ test('no number or sign of a list is clipped, or missing from the preview', asyn
 });
 
 test('Markdown and Preview show nothing for a text that is no string', async () => {
-  const page = await site.open('gus', 'texts', { texts: [null, 5, {}, [null, {}], '*a*'] });
+  const page = await site.render('gus', 'texts', { texts: [null, 5, {}, [null, {}], '*a*'] });
   await page.waitForFunction(() => globalThis.starling);
   assert.deepEqual(await page.locator('.own').allTextContents(), ['', '', '', '', 'aa']);
 });
@@ -168,7 +170,7 @@ test('Arrow up edits the latest own message or none, and an edit suggests nobody
   const channel = await site.room('Arrow', 'jo');
   const editor = (page) => field(page, 'Edit the message');
   const old = await site.say(channel, 'jo', 'Monday');
-  const page = await site.open('jo', 'room', { channel });
+  const page = await site.render('jo', 'room', { channel });
   await message(page, 'Monday').waitFor();
   await field(page).press('ArrowUp');
   await editor(page).pressSequentially(' @Le');
@@ -181,9 +183,9 @@ test('Arrow up edits the latest own message or none, and an edit suggests nobody
     assert.deepEqual([await field(one).inputValue(), await editor(one).count()], ['x', 0]);
     await field(one).fill('');
   }
-  await Promise.all(Array.from({ length: 120 }, (_, i) => site.say(channel, 'ben', `Line ${i}`)));
+  await site.sayMany(channel, 120, (i) => ({ text: `Line ${i}` }));
   await site.say(channel, 'jo', 'Latest');
-  const linked = await site.open('jo', 'room', { channel, message: old });
+  const linked = await site.render('jo', 'room', { channel, message: old });
   await message(linked, 'Monday').waitFor();
   await editsNone(linked);
 

@@ -33,9 +33,9 @@ const logged = (page, count) => until(() => page.evaluate(() => globalThis.log),
 const storage = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const editor = (page) => field(page, 'Edit the message');
 
-async function open(scene, props) {
+async function open(scene, props, show = 'render') {
   const channel = await site.room('Support', 'ann');
-  return [await site.open('ann', scene, { channel, ...props }), channel];
+  return [await site[show]('ann', scene, { channel, ...props }), channel];
 }
 
 test('a message waits for its upload in the list, and is sent with later ones after the popup is closed', async () => {
@@ -111,9 +111,9 @@ test('a composer alone shows what waits or has failed, and nonsense from upload 
 
 test('a new message leads from an old one to the latest', async () => {
   const channel = await site.room('Long', 'ann');
-  const mids = [];
-  for (let i = 0; i < 80; i++) mids.push(await site.say(channel, 'ben', `Number ${i}.`));
-  const page = await site.open('ann', 'room', { channel, message: mids[0] });
+  const first = await site.say(channel, 'ben', 'Number 0.');
+  await site.sayMany(channel, 79, (i) => ({ text: `Number ${i + 1}.` }));
+  const page = await site.render('ann', 'room', { channel, message: first });
   await message(page, 'Number 0.').waitFor();
   await say(page, 'Mine');
   await message(page, 'Number 79.').waitFor();
@@ -122,9 +122,9 @@ test('a new message leads from an old one to the latest', async () => {
 
 test('an unfinished edit survives another room, scrolling and a reload, but not a sign-out', async () => {
   const [, channel] = [await site.room('Other', 'eve'), await site.room('Edits', 'eve')];
-  for (let i = 0; i < 150; i++) await site.say(channel, 'ben', `Number ${i}.`);
+  await site.sayMany(channel, 150, (i) => ({ text: `Number ${i}.` }));
   await site.say(channel, 'eve', '', { payload: { text: 'At ten', order: 9 } });
-  const page = await site.open('eve', 'chat');
+  const page = await site.render('eve', 'chat');
   const isKept = () => until(() => editor(page).inputValue(), (text) => text === 'At noon', 'the edit');
   await act(message(page, 'At ten'), 'Edit');
   await editor(page).fill('At noon');
@@ -132,7 +132,7 @@ test('an unfinished edit survives another room, scrolling and a reload, but not 
   await isKept();
   await field(page).focus();
   await until(async () => {
-    await page.getByRole('log').evaluate((log) => log.scrollBy(0, -1500));
+    await page.getByRole('log').evaluate((log) => { log.scrollTop -= 1500; });
     return editor(page).count();
   }, (count) => count === 0, 'the row to leave the document');
   await button(page, 'Latest messages').click();
@@ -195,7 +195,7 @@ for (const [device, options] of [['a computer', {}], ['a phone', PHONE]]) {
 }
 
 test('a draft is shown and stored once there is a token, although no gateway answers', async () => {
-  const [page] = await open('room');
+  const [page] = await open('room', {}, 'open');
   await joined(page);
   await field(page).fill('Before');
   await page.addInitScript(() => { globalThis.WebSocket = class extends EventTarget { close() {} }; });
@@ -212,7 +212,7 @@ test('a draft is shown and stored once there is a token, although no gateway ans
 test('a chat stays in its room when a client that had given up connects as the same member', async () => {
   const [latest] = [await site.room('Latest', 'kim'), await site.room('Chosen', 'kim')];
   await site.say(latest, 'ben', 'News');
-  const page = await site.open('kim', 'chat');
+  const page = await site.render('kim', 'chat');
   await entry(page, /Chosen/).click();
   await field(page).fill('Unfinished');
   await joined(page);
@@ -229,7 +229,7 @@ test('a chat stays in its room when a client that had given up connects as the s
 });
 
 test('a draft stays stored while a client that had given up gets no token, until a reload or a sign-out', async () => {
-  const page = await site.open('pam', 'room', { channel: await site.room('Ended', 'pam') });
+  const page = await site.render('pam', 'room', { channel: await site.room('Ended', 'pam') });
   await field(page).fill('Unfinished');
   async function loseSession() {
     await joined(page);
@@ -249,7 +249,7 @@ test('a draft stays stored while a client that had given up gets no token, until
 });
 
 test('a sign-out erases the draft of a client that has given up', async () => {
-  const page = await site.open('quin', 'room', { channel: await site.room('Ended', 'quin') });
+  const page = await site.render('quin', 'room', { channel: await site.room('Ended', 'quin') });
   await joined(page);
   await field(page).fill('Secret');
   await site.backend.disconnect('quin');
@@ -261,7 +261,7 @@ test('a sign-out erases the draft of a client that has given up', async () => {
 test('two clients of a page keep their own drafts, and a new client gets nothing of the previous one', async () => {
   const channel = await site.room('Shared', 'hal', 'ida', 'joe');
   const prepare = (page) => page.exposeFunction('tokenOf', (sub) => signToken(process.env.TOKEN_SECRET, { sub }));
-  const page = await site.open('hal', 'clients', { channel }, { prepare });
+  const page = await site.render('hal', 'clients', { channel }, { prepare });
   const drafts = (...expected) => until(
     () => field(page).evaluateAll((all) => all.map(({ value }) => value)), (all) => `${all}` === `${expected}`, 'the drafts');
   async function show(...members) {
@@ -304,7 +304,7 @@ test('a draft and an upload outlast a client that gives up, if the same member r
 });
 
 test("cancelling the file chooser does not reach the app's dialog, and a refused reaction is forgotten", async () => {
-  const [page, channel] = await open('room');
+  const [page, channel] = await open('room', {}, 'open');
   await site.say(channel, 'ben', 'Hello');
   await act(message(page, 'Hello'), 'React');
   const hasBubbled = await page.locator('input[type=file]').evaluate((input) => {
@@ -325,7 +325,7 @@ test("cancelling the file chooser does not reach the app's dialog, and a refused
 
 test("an app's upload gets a video without its location, unless it keeps that", async () => {
   for (const keepLocation of [false, true]) {
-    const page = await site.open('val', 'room', { channel: await site.room('Places', 'val'), keepLocation });
+    const page = await site.render('val', 'room', { channel: await site.room('Places', 'val'), keepLocation });
     await joined(page);
     await page.locator('input[type=file]').setInputFiles({ name: 'a.mp4', buffer: taggedMovie(), mimeType: 'video/mp4' });
     const text = await until(() => page.evaluate(() => globalThis.uploads['a.mp4']?.file.text()), Boolean, 'the upload');

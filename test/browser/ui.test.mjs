@@ -3,13 +3,11 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { checkMessage } from '../../client/ui/dist/check.js';
-import { until } from './lib/browser.mjs';
+import { LAPTOP, until } from './lib/browser.mjs';
 import { inView, ODD, PEOPLE } from './lib/people.mjs';
 import { fill, readAbove, scrollUntil } from './lib/ui-load.mjs';
 import { PHONE, PREACT, Site, sizeOf } from './lib/ui-site.mjs';
-import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
-
-const LONG = { skip: Boolean(process.env.SHORT) };
+import { act, audit, button, entry, field, gone, joined, message, say, withStyles } from './lib/ui-steps.mjs';
 
 let site;
 before(async () => { site = await Site.start(); });
@@ -21,13 +19,14 @@ const stored = (channel, count) => until(
 const RICH = '# Plan\n**Bold** :tada: https://example.com `code`\n\n> quoted\n\n- [x] one\n- [ ] two\n\n```js\nconst n = 1;\n```\n| a | b |\n|-|-|\n| 1 | 2 |';
 const FILE = { id: 'chart.png', name: 'Chart.png', size: 84_000, type: 'image/png' };
 
-for (const [react, colorScheme, me] of [[18, 'dark', 'ada'], [19, 'light', 'ann']]) {
+for (const [react, colorScheme, me, show] of [[18, 'dark', 'ada', 'render'], [19, 'light', 'ann', 'open']]) {
   const library = PREACT ? `Preact, ${colorScheme}` : `React ${react}, rendered on a server`;
-  test(`<Chat> alone is a chat in ${library}, with a strict policy`, react === 18 ? LONG : {}, async (t) => {
+  test(`<Chat> alone is a chat in ${library}, with a strict policy`, async (t) => {
     const warnings = t.mock.method(console, 'error');
     const loaded = [];
     const prepare = (page) => page.on('request', (request) => loaded.push(request.url()));
-    const page = await site.open(me, 'plain', {}, { react, colorScheme, prepare });
+    const options = { react, colorScheme, prepare, mode: 'development', reducedMotion: 'no-preference' };
+    const page = await site[show](me, 'plain', {}, options);
     if (!PREACT) assert.match(await (await fetch(page.url())).text(), /aria-label="Loading…"/);
     await page.getByText('No chats yet').waitFor();
     if (PREACT) assert.ok(await page.locator('#root').evaluate((root) => '__k' in root), "Preact's tree");
@@ -72,10 +71,10 @@ for (const [react, colorScheme, me] of [[18, 'dark', 'ada'], [19, 'light', 'ann'
 test('a member is offered only what their role allows, without a reload', async () => {
   const channel = await site.room('Stream', 'cai');
   await site.say(channel, 'ben', 'Spam');
-  const page = await site.open('cai', 'room', { channel });
+  const page = await site.render('cai', 'room', { channel });
   await message(page, 'Spam').focus();
   const offers = (wanted) => until(
-    () => message(page, 'Spam').getByRole('button').evaluateAll((all) => all.map(({ ariaLabel }) => ariaLabel).join()),
+    () => message(page, 'Spam').getByRole('button').evaluateAll((all) => all.map((one) => one.getAttribute('aria-label')).join()),
     (found) => found === wanted, 'the buttons');
   await offers('React,Reply in a thread');
   await site.backend.setMembership(channel, 'cai', { role: 'silenced' });
@@ -93,14 +92,13 @@ test('a member is offered only what their role allows, without a reload', async 
   await audit(page, 'removed');
 });
 
-test('the parts work alone, and muting and hiding reach all of them', LONG, async () => {
+test('the parts work alone, and muting and hiding reach all of them', async () => {
   const [channel, other] = [await site.room('Order', 'dee', 'eli'), await site.room('Other', 'dee')];
   await site.say(other, 'ben', 'Elsewhere');
-  const [badge, rooms] = [await site.open('dee', 'badge'), await site.open('dee', 'rooms')];
-  const composer = await site.open('eli', 'composer', { channel });
+  const [badge, rooms] = [await site.render('dee', 'badge'), await site.render('dee', 'rooms')];
+  const composer = await site.render('eli', 'composer', { channel });
   await field(composer).pressSequentially('Ask @gr');
   await composer.getByRole('option', { name: 'Grace' }).waitFor();
-  assert.ok((await composer.getByRole('listbox').boundingBox()).y > 0);
   await audit(composer, 'mention');
   await composer.keyboard.press('Enter');
   await composer.locator('input').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') });
@@ -113,10 +111,10 @@ test('the parts work alone, and muting and hiding reach all of them', LONG, asyn
   await badge.getByLabel('2 unread').waitFor();
   await entry(rooms, /Order.*Eli.*Ask/).getByLabel('1 unread').waitFor();
 
-  const thread = await site.open('eli', 'thread', { channel, mid: sent.mid });
+  const thread = await site.render('eli', 'thread', { channel, mid: sent.mid });
   await thread.getByText('@Grace').waitFor();
   await say(thread, 'Any news?', 'Reply');
-  const room = await site.open('dee', 'room', { channel });
+  const room = await site.render('dee', 'room', { channel });
   await button(room, '1 reply').click();
   await message(room, 'Any news?').waitFor();
   await badge.getByLabel('1 unread').waitFor();
@@ -137,21 +135,27 @@ test('the parts work alone, and muting and hiding reach all of them', LONG, asyn
   await gone(badge.getByRole('img'));
 });
 
-test('an open message grows in place', LONG, async () => {
+test('the suggestions of a composer at the top of the window open below it', async () => {
+  const page = await site.open('eli', 'composer', { channel: await site.room('Top', 'eli') });
+  await field(page).pressSequentially('@');
+  assert.ok((await page.getByRole('listbox').boundingBox()).y > 0);
+});
+
+test('an open message grows in place', async () => {
   const channel = await site.room('Assistant', 'fay');
-  const page = await site.open('fay', 'room', { channel });
+  const page = await site.render('fay', 'room', { channel });
   await joined(page);
   const answer = await site.backend.open(channel, { type: 'message' });
   answer.add('It is **on');
-  const row = await message(page, 'It is').elementHandle();
+  await message(page, 'It is').evaluate((node) => { globalThis.row = node; });
   answer.add(' its way**.');
   await page.locator('[aria-busy=true] strong', { hasText: 'on its way' }).waitFor();
   await answer.end();
   await gone(page.locator('[aria-busy=true]'));
-  assert.match(await row.evaluate((node) => node.isConnected && node.textContent), /^System App .*It is on its way\.$/);
+  assert.match(await page.evaluate('row.isConnected && row.textContent'), /^System App .*It is on its way\.$/);
 });
 
-test('no member breaks the list, passes for another, or makes readers load anything', LONG, async () => {
+test('no member breaks the list, passes for another, or makes readers load anything', async () => {
   const channel = await site.room('Market', 'gus', 'system');
   const first = await site.say(channel, 'gus', 'First');
   const page = await site.open('gus', 'chat');
@@ -186,23 +190,9 @@ test('no member breaks the list, passes for another, or makes readers load anyth
   page.problems = page.problems.filter((text) => !text.includes("reading 'price'")); // React logs what it has caught.
 });
 
-test('the check refuses all that the components never send', () => {
-  const text = '@Ann';
-  for (const check of [
-    ...ODD.map((payload) => ({ payload })), { type: 'notice' }, { type: 'offer' }, { store: false }, { about: 'notices' },
-    { type: 'reaction', about: 'a' }, { type: 'reaction', payload: { text: '👍' } }, { payload: { text: ' ' } },
-    ...[...ODD, { ...FILE, id: '../a' }, { ...FILE, url: 'a' }, { ...FILE, size: -1 }].map((file) => ({ payload: { text, files: [file] } })),
-    ...[...ODD, { id: 'ben', name: 'Ben' }].map((mention) => ({ payload: { text, mentions: [mention] } })),
-    { payload: { text, files: Array.from({ length: 11 }, () => FILE) } }, { payload: { text, state: 'open', items: [] } },
-  ]) {
-    const { accept, reason } = checkMessage({ type: 'message', payload: { text }, ...check });
-    assert.ok(!accept && reason, JSON.stringify(check).slice(0, 200));
-  }
-});
-
 test('a draft survives a reload, but neither a sign-out nor another member', async () => {
   const channel = await site.room('Shared', 'hal', 'ida');
-  const page = await site.open('hal', 'room', { channel });
+  const page = await site.render('hal', 'room', { channel });
   const traces = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage, document.querySelector('textarea')?.value]));
   for (const [next, leave] of [
     ['ida', () => page.evaluate(() => globalThis.starling.connect())],
@@ -220,11 +210,11 @@ test('a draft survives a reload, but neither a sign-out nor another member', asy
   assert.equal(await page.evaluate(() => globalThis.starling.status.phase), 'closed');
 });
 
-test('each list says that it is loading, offline or has failed', LONG, async () => {
+test('each list says that it is loading, offline or has failed', async () => {
   const channel = await site.room('Away', 'jo');
   let [socket, handle] = [undefined, (route) => { socket = route; }];
   const prepare = (page) => page.routeWebSocket(/\/ws/, (route) => handle(route));
-  const page = await site.open('jo', 'plain', { place: { channel } }, { prepare });
+  const page = await site.render('jo', 'plain', { place: { channel } }, { prepare });
   assert.equal(await page.getByLabel('Loading…').count(), 2);
   await audit(page, 'loading');
   await until(() => socket, Boolean, 'the connection');
@@ -243,7 +233,7 @@ test('each list says that it is loading, offline or has failed', LONG, async () 
   await entry(page, 'Away').waitFor();
 });
 
-test('a phone shows one part at a time, and keeps the composer above its keyboard', LONG, async () => {
+test('a phone shows one part at a time, and keeps the composer above its keyboard', async () => {
   const channel = await site.room('Pocket', 'kim');
   await site.say(channel, 'ben', '', { payload: { text: 'Look at this', files: [FILE] } });
   const page = await site.open('kim', 'chat', {}, PHONE);
@@ -278,7 +268,7 @@ test('a phone shows one part at a time, and keeps the composer above its keyboar
   await entry(page, 'Pocket').and(page.locator(':focus')).waitFor();
 });
 
-test('a right-to-left page is mirrored, and the app supplies words, names, titles and parts', LONG, async () => {
+test('a right-to-left page is mirrored, and the app supplies words, names, titles and parts', async () => {
   const channel = await site.room('الطلب 42', 'lev');
   for (const [i, [name, text]] of PEOPLE.entries()) await site.say(channel, `p${i}`, text, { info: { name } });
   const page = await site.open('lev', 'plain', { locale: 'ar', labels: { send: 'إرسال', rooms: 'المحادثات' } }, { dir: 'rtl' });
@@ -287,14 +277,14 @@ test('a right-to-left page is mirrored, and the app supplies words, names, title
   assert.ok(send.x < text.x && text.x < rooms.x);
   await audit(page, 'rtl');
 
-  const own = await site.open('lev', 'own', { channel });
+  const own = await site.render('lev', 'own', { channel });
   await own.getByRole('heading', { name: 'Re: الطلب 42' }).waitFor();
   await message(own, /P5.*Fine by me/).locator('.own-avatar').hover();
   await button(own, 'React').waitFor();
   assert.equal(await button(own, 'Reply in a thread').count(), 0);
 });
 
-test("the styles follow variables, stay inside, and look the same after Tailwind's reset", LONG, async () => {
+test("the styles follow variables, stay inside, and look the same after Tailwind's reset", async () => {
   const channel = await site.room('Styles', 'max');
   await site.say(channel, 'max', '', { payload: { text: RICH, files: [{ ...FILE, type: '' }] } });
   const page = await site.open('max', 'chat', { theme: 'light' }, { colorScheme: 'dark' });
@@ -330,15 +320,16 @@ test('an unread room is bolder than others, and forced colours mark the open one
   const channel = await site.room('Open', 'wyn');
   await site.room('Quiet', 'wyn');
   await site.say(await site.room('Loud', 'wyn'), 'ben', 'Hello');
-  const page = await site.open('wyn', 'plain', { place: { channel } }, { forcedColors: 'active' });
+  const page = await site.render('wyn', 'plain', { place: { channel } }, { forcedColors: 'active' });
   await entry(page, /Loud.*1 unread/).waitFor();
-  const looks = (name) => entry(page, name).evaluate((node) => (
+  const styled = await withStyles(page);
+  const looks = (name) => entry(styled, name).evaluate((node) => (
     [getComputedStyle(node).outlineStyle, getComputedStyle(node.querySelector('.st-room-title')).fontWeight]));
   assert.deepEqual(await Promise.all(['Open', 'Quiet', 'Loud'].map(looks)), [['solid', '400'], ['none', '400'], ['none', '700']]);
   await audit(page, 'forced-colors');
 });
 
-test('a long room has few rows in the document, and nothing jumps or is cut off', LONG, async () => {
+test('a long room has few rows in the document, and nothing jumps or is cut off', async () => {
   const channel = await site.room('Long', 'ned');
   fill(channel, 300);
   const page = await site.open('ned', 'room', { channel });
@@ -356,14 +347,16 @@ test('a long room has few rows in the document, and nothing jumps or is cut off'
   await until(() => inView(message(page, 'No. 300:')), Boolean, 'the latest message in view');
 });
 
-test('a reader keeps their place while more messages arrive than a list holds', LONG, async () => {
+test('a reader keeps their place while more messages arrive than a list holds', async () => {
   const channel = await site.room('Busy', 'oda');
   fill(channel, 45);
   const page = await site.open('oda', 'room', { channel });
   await message(page, /No. 5:.*🎉/).waitFor();
   await page.getByRole('log').evaluate(readAbove);
   await button(page, 'Latest messages').waitFor();
-  for (let i = 1; i <= 260; i += 1) await site.say(channel, `p${i % 2}`, `New ${i}.`);
+  for (let sent = 0; sent < 260; sent += 5) {
+    await site.sayMany(channel, 5, (i) => ({ from: `p${i % 2}`, text: `New ${sent + i + 1}.` }));
+  }
   await button(page, '260 new messages').waitFor();
   await field(page).fill('A field\nthat\ngrows');
   await audit(page, 'busy');
@@ -372,7 +365,7 @@ test('a reader keeps their place while more messages arrive than a list holds', 
   await until(() => inView(message(page, 'New 260.')), Boolean, 'the latest message in view');
 });
 
-test('a closed popup reads nothing', LONG, async () => {
+test('a closed popup reads nothing', async () => {
   const channel = await site.room('Corner', 'pam');
   const page = await site.open('pam', 'chat');
   await joined(page);
@@ -388,10 +381,26 @@ test('a closed popup reads nothing', LONG, async () => {
   }
 });
 
-test('Tab passes a long list in one stop, and a button leads to its first unread message', LONG, async () => {
+test("a popup and its menus fit the window, whatever the page's zoom", async () => {
+  const page = await site.open('zoe', 'popup', { channel: await site.room('Zoomed', 'zoe') });
+  await page.evaluate(() => { document.documentElement.style.zoom = '1.25'; });
+  await button(page, 'Open the chat').click();
+  for (const viewport of [LAPTOP, { width: 500, height: 700 }]) {
+    await page.setViewportSize(viewport);
+    await button(page, 'Add an emoji').click();
+    await page.waitForFunction(() => ['dialog', 'panel'].every((part) => {
+      const { top, right, bottom } = document.querySelector(`[part=${part}]`)?.getBoundingClientRect() ?? {};
+      return top >= 0 && right < innerWidth + 1 && bottom < innerHeight + 1;
+    }));
+    await page.keyboard.press('Escape');
+    await gone(page.locator('[part=dialog]'));
+  }
+});
+
+test('Tab passes a long list in one stop, and a button leads to its first unread message', async () => {
   const channel = await site.room('Links', 'quin');
   await site.backend.markRead('quin', channel, await site.say(channel, 'ben', 'Read'));
-  for (let i = 1; i <= 30; i += 1) await site.say(channel, `p${i % 2}`, `No. ${i}: https://example.com`);
+  await site.sayMany(channel, 30, (i) => ({ from: `p${i % 2}`, text: `No. ${i + 1}: https://example.com` }));
   const page = await site.open('quin', 'room', { channel });
   const [last, up] = [message(page, 'No. 30:'), button(page, 'First unread message')];
   await up.waitFor();
@@ -407,19 +416,19 @@ test('Tab passes a long list in one stop, and a button leads to its first unread
   assert.ok(await inView(message(page, 'No. 1:')));
 });
 
-test('typed characters stay, and a link reveals another host', LONG, async () => {
+test('typed characters stay, and a link reveals another host', async () => {
   const channel = await site.room('Typed', 'rae');
   const literal = ['\\\\server\\_old\\.git', '¯\\_(ツ)_/¯', '__init__.py', '>= 5', 'rm *.js and src/**/*.ts', '#', '>', 'www.a.example b@a.example'];
   for (const text of [...literal, '[bank.example](https://other.example)', '> Quote\nAnswer']) await site.say(channel, 'ben', text);
-  const page = await site.open('rae', 'room', { channel });
+  const page = await site.render('rae', 'room', { channel });
   assert.equal(await page.locator('blockquote').textContent(), 'Quote');
   assert.deepEqual(await page.locator('.st-text').allTextContents(), [...literal, 'bank.example (https://other.example)', 'QuoteAnswer']);
 });
 
 test('a restored page shows no count until it knows that its member is still there', async () => {
   await site.say(await site.room('Restored', 'uma', 'vic'), 'vic', 'Hello');
-  const page = await site.open('uma', 'badge');
-  const emit = (type) => page.evaluate((name) => dispatchEvent(new PageTransitionEvent(name, { persisted: true })), type);
+  const page = await site.render('uma', 'badge');
+  const emit = (type) => page.evaluate((name) => dispatchEvent(Object.assign(new Event(name), { persisted: true })), type);
   await page.getByLabel('1 unread').waitFor();
   await emit('pagehide');
   await gone(page.getByRole('img'));

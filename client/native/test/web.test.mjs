@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { after, afterEach, test } from "node:test";
-import { newPage, OUT, screenshot, until } from "../../../test/browser/lib/browser.mjs";
+import { newPage, OUT, until } from "../../../test/browser/lib/browser.mjs";
 import { ROOT } from "../../../test/browser/lib/ui-site.mjs";
 import { exif, SECRET, taggedPng } from "../../js/test/lib/pictures.mjs";
 import { EXAMPLE, exportApp } from "./lib/example.mjs";
@@ -61,7 +61,7 @@ async function look(page, name) {
   for (const colorScheme of ["dark", "light"]) {
     await page.emulateMedia({ colorScheme });
     await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-    await screenshot(page, `native-${name}-${colorScheme}`, { animations: "disabled" });
+    await page.screenshot({ path: `${OUT}native-${name}-${colorScheme}.png`, animations: "disabled" });
   }
 }
 
@@ -150,7 +150,7 @@ test("two people sign in, and talk with photos, reactions, quotes and threads", 
   site.pages.push(sheet);
   await sheet.setContent(`<style>body { margin: 0; height: 600px; display: flex; justify-content: space-evenly; align-items: center }
     img { width: 280px; border: 1px solid #8886; border-radius: 20px }</style>${["rooms-light", "room-light", "menu-dark"].map(pictureOf).join("")}`);
-  await screenshot(sheet, "native", { omitBackground: true });
+  await sheet.screenshot({ path: `${OUT}native.png`, omitBackground: true });
 });
 
 test("a long room opens at its end, keeps its place while older messages load, and renders few rows", async () => {

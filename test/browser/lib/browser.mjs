@@ -5,13 +5,17 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 
 const ARGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
-  '--disable-component-update', '--disable-sync'];
+  '--disable-component-update', '--disable-sync',
+  // Pages live for a few seconds, so optimizing their scripts would cost more CPU time than it saves.
+  '--js-flags=--no-maglev --no-turbofan --single-threaded-gc --min-semi-space-size=16'];
 
 /** The folder for screenshots, which git ignores. */
 export const OUT = fileURLToPath(new URL('../out/', import.meta.url));
 
 /** Maximum time for a condition. It is generous because the machine may be busy. */
 export const PATIENCE_MS = 30_000;
+
+export const LAPTOP = { width: 1180, height: 760 };
 
 /** With this flag, the Back button restores pages, as it does for users. */
 export const KEEP_PAGES = '--enable-bfcache';
@@ -30,7 +34,8 @@ export function launchProgram(executablePath, flags = []) {
  */
 export async function newPage(browser, options = {}) {
   const context = await browser.newContext({
-    viewport: { width: 1180, height: 760 }, colorScheme: 'light', ...options,
+    // Without a GPU, an animation costs CPU time for as long as a test waits.
+    viewport: LAPTOP, colorScheme: 'light', reducedMotion: 'reduce', ...options,
   });
   // Node's servers close an idle connection after 5 s. Browsers repeat a request that this resets.
   const send = context.request.fetch.bind(context.request);
@@ -110,17 +115,20 @@ export async function rename(page, name) {
   await page.getByLabel('You are').press('Enter');
 }
 
-export function screenshot(page, name, options = {}) {
-  return page.screenshot({ path: `${OUT}${name}.png`, ...options });
+/** Saves a picture for manual review, if SCREENSHOTS is set. */
+export async function screenshot(page, name, options = {}) {
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${OUT}${name}.png`, ...options });
 }
 
 /** Waits until is() accepts the result of get(), and returns it. Fails with the last result. */
 export async function until(get, is, what, patienceMs = PATIENCE_MS) {
-  const deadline = Date.now() + patienceMs;
+  const start = Date.now();
   for (;;) {
     const value = await get();
     if (is(value)) return value;
-    if (Date.now() > deadline) throw new Error(`${what}: still ${JSON.stringify(value)} after ${patienceMs} ms`);
-    await new Promise((resume) => setTimeout(resume, 25));
+    const elapsedMs = Date.now() - start;
+    if (elapsedMs > patienceMs) throw new Error(`${what}: still ${JSON.stringify(value)} after ${patienceMs} ms`);
+    // Each attempt costs CPU time, so a long wait tries less often.
+    await new Promise((resume) => setTimeout(resume, Math.min(10 + elapsedMs / 4, 200)));
   }
 }

@@ -8,6 +8,13 @@ export const AUTOPLAY = '--autoplay-policy=no-user-gesture-required';
 /** It is a `prepare`, for all tabs of the page's browser. */
 export const listen = (page) => page.context().addInitScript(() => {
   Object.assign(globalThis, { sounds: 0, incoming: [] });
+  // A page of `Site.render` has no audio, so it gets nodes that accept any call.
+  if (!globalThis.AudioContext) {
+    const silent = new Proxy(() => {}, { get: () => silent, apply: () => silent });
+    globalThis.AudioContext = class { state = 'running'; async resume() {} async suspend() {} async close() {} };
+    globalThis.OscillatorNode = class { frequency = silent; connect = silent; start() {} stop() {} };
+    globalThis.GainNode = class { gain = silent; };
+  }
   const { start } = OscillatorNode.prototype;
   OscillatorNode.prototype.start = function counted() {
     globalThis.sounds++;

@@ -4,24 +4,22 @@
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { build } from 'esbuild';
 import { Backend, signToken } from '../../../client/js/dist/esm/backend.js';
 import { Starling } from '../../../client/js/dist/esm/index.js';
-import { OUT, launch, newPage, until } from './browser.mjs';
+import { launch, newPage, until } from './browser.mjs';
 import { Cluster } from './cluster.mjs';
+import { closeMirror } from './dom/mirror.mjs';
 import { startPostgres } from './postgres.mjs';
+import { APP, BUNDLES, ROOT, browserBundle, domBundle, serverBundle } from './ui-bundles.mjs';
 
-export const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+export { ROOT };
 export const PHONE = { viewport: { width: 375, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 export const PREACT = Boolean(process.env.PREACT);
 /** Returns the options of a test that is about React itself. */
 export const onlyReact = (reason) => (PREACT ? { skip: reason } : {});
-const APP = `${ROOT}test/browser/ui/`;
-const REACT = { 18: `${APP}node_modules`, 19: `${ROOT}client/ui/node_modules` };
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; "
   + "require-trusted-types-for 'script'";
 /** Also lets the page load and upload the gateway's files. */
@@ -33,6 +31,7 @@ const FILES = {
   '/tailwind.css': `${APP}node_modules/tailwindcss/preflight.css`,
   '/files/chart.png': `${ROOT}docs/images/dashboard-light.png`,
 };
+const BATCH = 100;
 const TYPES = { css: 'text/css', js: 'text/javascript', png: 'image/png', svg: 'image/svg+xml' };
 
 /** Returns the gzipped bytes of JavaScript that an import loads at once, and those of each later file. */
@@ -55,20 +54,16 @@ export async function sizeOf(component) {
 export class Site {
   pages = [];
   #clients = [];
-  #renderers = {};
   #rooms = 0;
-  /** Files of tests run at the same time, and must not load each other's half-written builds. */
-  #builds = `${OUT}ui/${randomBytes(6).toString('hex')}`;
 
-  /** `scenes` names a file in ui/scenes. In the mode "development", React has its warnings and StrictMode. */
+  /** `scenes` names a file in ui/scenes. */
   static async start({
-    scenes = 'basic', mode = 'development', manifest = 'cluster.yaml', policy = POLICY, head = '', hasBrowser = true,
-    flags = [],
+    scenes = 'basic', manifest = 'cluster.yaml', policy = POLICY, head = '', hasBrowser = true, flags = [],
   } = {}) {
     const site = new Site();
     const [TOKEN_SECRET, STARLING_KEY] = [1, 2].map(() => randomBytes(24).toString('hex'));
     Object.assign(process.env, { TOKEN_SECRET, STARLING_KEY, DATABASE_URL: 'postgres:///postgres' });
-    Object.assign(site, { scenes, mode, policy, head });
+    Object.assign(site, { scenes, policy, head });
     site.server = createServer((request, response) => void site.#serve(request, response)).listen(0, '127.0.0.1').unref();
     await once(site.server, 'listening');
     site.origin = `http://127.0.0.1:${site.server.address().port}`;
@@ -103,10 +98,10 @@ export class Site {
   async stop() {
     await this.clear();
     await this.browser?.close();
+    if (!process.env.FILES) await closeMirror(); // together.mjs keeps it for the next file.
     await this.cluster?.stop();
     await this.stopPostgres();
     this.server.close();
-    rmSync(this.#builds, { recursive: true, force: true });
   }
 
   /** Returns what a member's token says about them: "ann" is called "Ann". */
@@ -119,6 +114,22 @@ export class Site {
     const channel = `chat:${++this.#rooms}`;
     for (const member of members) await this.backend.setMembership(channel, member, { data: { title } });
     return channel;
+  }
+
+  /** Creates a room of one member for each title, with one request, and returns their channels. */
+  async rooms(titles, member) {
+    const memberships = titles.map((title) => ({ channel: `chat:${++this.#rooms}`, member, data: { title } }));
+    await this.backend.addMemberships(memberships);
+    return memberships.map(({ channel }) => channel);
+  }
+
+  /** Publishes `count` messages in batches. `fieldsOf` gets an index, and returns `from`, `text` and other fields. */
+  async sayMany(channel, count, fieldsOf) {
+    const messages = Array.from({ length: count }, (_, i) => {
+      const { from = 'ben', text, ...rest } = fieldsOf(i);
+      return { channel, type: 'message', from, info: this.infoOf(from), payload: { text }, ...rest };
+    });
+    for (let i = 0; i < count; i += BATCH) await this.backend.publishBatch(messages.slice(i, i + BATCH));
   }
 
   /** Publishes a text in a member's name, and returns its mid. */
@@ -144,10 +155,28 @@ export class Site {
     return page.context().addCookies([{ name: 'member', value: member, url: this.origin }]);
   }
 
-  /** Shows a scene to a member. `prepare` gets the page before it loads. */
-  async open(member, scene, props, { react, dir, prepare, ...options } = {}) {
-    const address = await this.addressOf(scene, props, { react, dir });
-    const page = await newPage(this.browser, options);
+  /**
+   * Shows a scene to a member in Chromium. `prepare` gets the page before it loads. With the `mode`
+   * "development", React has its warnings and StrictMode, and needs more CPU time.
+   */
+  async open(member, scene, props, { react, mode, dir, prepare, ...options } = {}) {
+    const address = await this.addressOf(scene, props, { react, mode, dir });
+    return this.#load(await newPage(this.browser, options), member, address, prepare);
+  }
+
+  /**
+   * Like `open`, but the page runs in this process, always in the mode "development", and costs far less. Use
+   * it unless a test is about layout, scrolling, Tab, touch, pictures or IndexedDB. NO_DOM=1 uses Chromium after all.
+   */
+  async render(member, scene, props, settings = {}) {
+    if (process.env.NO_DOM) return this.open(member, scene, props, { ...settings, mode: 'development' });
+    const { react, mode: _mode, dir, prepare, ...options } = settings;
+    const { DomPage } = await import('./dom/page.mjs');
+    const page = new DomPage(await domBundle(this.#variant(react)), options);
+    return this.#load(page, member, await this.#pageAddress(scene, props, { react, dir }), prepare);
+  }
+
+  async #load(page, member, address, prepare) {
     this.pages.push(page);
     await this.signIn(page, member);
     await prepare?.(page);
@@ -156,43 +185,34 @@ export class Site {
   }
 
   /** Builds the app if necessary, and returns the address of a scene. */
-  async addressOf(scene, props = {}, { react: major = 19, dir = 'ltr', gateway = this.gateway } = {}) {
-    const react = PREACT ? 'preact' : major;
-    this.#renderers[react] ??= await this.#build(react);
+  async addressOf(scene, props, options = {}) {
+    const script = await browserBundle(this.#variant(options.react, options.mode ?? 'production'));
+    return `${await this.#pageAddress(scene, props, options)}&${new URLSearchParams({ script })}`;
+  }
+
+  async #pageAddress(scene, props = {}, { react = 19, dir = 'ltr', gateway = this.gateway }) {
+    await serverBundle(this.#variant(react));
     return `${this.origin}/?${new URLSearchParams({ scene, react, dir, gateway, props: JSON.stringify(props) })}`;
   }
 
-  async #build(react) {
-    const outdir = `${this.#builds}/${this.scenes}-${this.mode}-${react}`;
-    const common = {
-      bundle: true, jsx: 'automatic', nodePaths: [REACT[19]], define: { 'process.env.NODE_ENV': `"${this.mode}"` },
-      absWorkingDir: `${ROOT}client/ui`,
-      alias: {
-        scenes: `${APP}scenes/${this.scenes}.jsx`, '@starling/ui': `${ROOT}client/ui/dist/index.js`,
-        ...PREACT ? { react: 'preact/compat', 'react-dom': 'preact/compat' }
-          : { react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom` },
-      },
-    };
-    const browser = APP + (PREACT ? 'preact.jsx' : 'browser.jsx');
-    await build({ ...common, entryPoints: { browser }, format: 'esm', splitting: true, outdir });
-    if (PREACT) return () => '';
-    await build({ ...common, entryPoints: [`${APP}server.jsx`], platform: 'node', outfile: `${outdir}/server.cjs` });
-    return (await import(`${outdir}/server.cjs`)).default.render;
+  #variant(react = 19, mode = 'development') {
+    return { scenes: this.scenes, mode, react: PREACT ? 'preact' : react };
   }
 
   async #serve({ url, headers }, response) {
     const { pathname, searchParams: query } = new URL(url, this.origin);
     if (pathname === '/token') return response.end(await this.#tokenOf(headers.cookie.split('=')[1]));
     if (pathname !== '/') {
-      const file = FILES[pathname] ?? (pathname.startsWith('/avatars/') ? `${ROOT}examples/chat/public` : this.#builds) + pathname;
+      const file = FILES[pathname] ?? (pathname.startsWith('/avatars/') ? `${ROOT}examples/chat/public` : BUNDLES) + pathname;
       if (!existsSync(file)) return response.writeHead(204).end();
       return response.writeHead(200, { 'content-type': TYPES[file.split('.').at(-1)] }).end(readFileSync(file));
     }
+    const renderHtml = await serverBundle(this.#variant(query.get('react')));
     response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': this.policy });
     return response.end(`<!doctype html><html lang="en" dir="${query.get('dir')}"><title>App</title>${this.head}
       <meta name="viewport" content="width=device-width, initial-scale=1">
       <link rel="stylesheet" href="/styles.css"><link rel="stylesheet" href="/page.css">
-      <main><h1>App</h1><div id="root">${this.#renderers[query.get('react')](query)}</div></main>
-      <script type="module" src="/${this.scenes}-${this.mode}-${query.get('react')}/browser.js"></script>`);
+      <main><h1>App</h1><div id="root">${renderHtml(query)}</div></main>
+      <script type="module" src="${query.get('script')}"></script>`);
   }
 }

@@ -32,8 +32,12 @@ export async function drop(target, ...files) {
   }
 }
 
-/** Takes a screenshot, and checks the page with all rules that axe enables. */
-export async function audit(page, name) {
+/** Returns a page in Chromium that shows what this one shows now. For a page of `Site.render`, it is a static copy. */
+export const withStyles = async (page) => await page.showInBrowser?.() ?? page;
+
+/** Checks a page with all rules that axe enables, and that nothing is wider than the window. */
+export async function audit(shown, name) {
+  const page = await withStyles(shown);
   await screenshot(page, `ui-${name}`, { caret: 'initial' });
   if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(axe.source);
   const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ['violations'] }));
