@@ -95,11 +95,13 @@ describe('behind nginx', { skip: withoutNginx }, () => {
         const { fileAddress, uploadFile } = await import('@starling/client/files');
         const room = new Starling(url, { token }).channel('files');
         await room.join();
-        const bytes = new Uint8Array(25_000_000).map((_, i) => i % 251);
+        const pattern = new Uint8Array(25_000).map((_, i) => i % 251);
+        const bytes = await new Blob(Array(1_000).fill(pattern)).bytes();
+        const digestOf = async (data) => new Uint8Array(await crypto.subtle.digest('SHA-256', data)).join();
         const address = await fileAddress(room, await uploadFile(room, new Blob([bytes]), { name: 'large' }));
         const loaded = new Uint8Array(await (await fetch(address.url)).arrayBuffer());
         const part = await fetch(address.url, { headers: { Range: 'bytes=-5' }, cache: 'no-store' });
-        return [loaded.length, loaded.every((byte, i) => byte === bytes[i]), part.status];
+        return [loaded.length, await digestOf(loaded) === await digestOf(bytes), part.status];
       }, [`${path}/ws`, sign('ann', 600)]);
       assert.deepEqual([result, page.problems], [[25_000_000, true, 206], []]);
       const status = async (route) => (await page.request.get(path + route, { headers: { Authorization: `Bearer ${KEY}` } })).status();

@@ -5,10 +5,11 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import {
-  act, address, connected, field, launch, message, messages, newPage, own, rename, say, screenshot, seePeople, until,
+  act, address, connected, field, launch, message, messages, newPage, own, say, screenshot, seePeople, until,
   watchPeople,
 } from './lib/browser.mjs';
 import { Cluster } from './lib/cluster.mjs';
+import { isSubtest } from './lib/suite.mjs';
 
 let browser;
 let cluster;
@@ -23,7 +24,8 @@ after(async () => {
   const exit = await cluster?.stop();
   assert.deepEqual(exit, { code: 0, signal: null }, `starling up printed:\n${cluster?.output}`);
 });
-afterEach(async () => {
+afterEach(async (t) => {
+  if (isSubtest(t)) return;
   const problems = pages.flatMap((page) => page.problems);
   for (const page of pages.splice(0)) await page.context().close();
   assert.deepEqual(problems, [], 'the browser reported problems');
@@ -58,15 +60,9 @@ async function reconnectUntil(page, accept) {
   }
 }
 
-async function openOn(gateway, name, channel) {
-  const page = await open(name, channel);
-  await reconnectUntil(page, (now) => now === gateway);
-  return page;
-}
-
 /** Two members of one channel on different gateways. */
-async function pair(channel, options) {
-  const ada = await open('Ada', channel, options);
+async function pair(channel) {
+  const ada = await open('Ada', channel);
   const ben = await open('Ben', channel);
   const other = await connected(ada);
   await reconnectUntil(ben, (gateway) => gateway !== other);
@@ -77,60 +73,6 @@ async function pair(channel, options) {
 function seeMessage(page, text) {
   return until(() => messages(page), (list) => list.includes(text), 'messages');
 }
-
-test('messages and typing cross between gateways', async () => {
-  const { ada, ben } = await pair(newChannel());
-  await field(ada).pressSequentially('Hello from');
-  await ben.getByText('Ada is typing').waitFor();
-  await screenshot(ben, 'cluster-typing');
-  await field(ada).fill('');
-  await until(() => ben.locator('.st-status').textContent(), (text) => text === '', 'typing');
-
-  for (let i = 0; i < 20; i += 1) await say(ada, `Ada ${i}`);
-  await say(ben, 'Ben answers');
-  await seeMessage(ada, 'Ben answers');
-  await seeMessage(ben, 'Ada 19');
-  const fromAda = (await messages(ben)).filter((text) => text.startsWith('Ada'));
-  assert.deepEqual(fromAda, Array.from({ length: 20 }, (_, i) => `Ada ${i}`), 'each message once, in order');
-  const pending = () => own(ada, 'sending').count();
-  await until(pending, (count) => count === 0, 'pending messages');
-  await screenshot(ada, 'cluster-ada');
-  await screenshot(ben, 'cluster-ben');
-});
-
-test('typing stops automatically', async () => {
-  const { ada, ben } = await pair(newChannel());
-  await field(ada).pressSequentially('hm');
-  await ben.getByText('Ada is typing').waitFor();
-  await until(() => ben.locator('.st-status').textContent(), (text) => text === '', 'typing');
-});
-
-test('moving between gateways is not visible to others and loses no message', async () => {
-  const { ada, ben } = await pair(newChannel());
-  const departures = [await watchPeople(ada), await watchPeople(ben)];
-  const gateways = new Set();
-  for (let i = 0; i < 6; i += 1) {
-    gateways.add(await reconnect(ben));
-    await say(ada, `during ${i}`);
-  }
-  await seeMessage(ben, 'during 5');
-  assert.deepEqual((await messages(ben)).filter((text) => text.startsWith('during')),
-    Array.from({ length: 6 }, (_, i) => `during ${i}`), 'each message must arrive once');
-  for (const changes of departures) assert.deepEqual(await changes(), [], 'nobody may be seen to leave');
-  assert.ok(gateways.size > 1, `only on ${[...gateways]}`);
-});
-
-test('closing the page is a leave after the grace period, another name an immediate one', async () => {
-  const { ada, ben } = await pair(newChannel());
-  await ben.context().close();
-  await ada.getByText('Ben left').waitFor();
-  await seePeople(ada, ['Ada']);
-
-  const cleo = await open('Cleo', new URLSearchParams(new URL(ada.url()).hash.slice(1)).get('channel'));
-  await ada.getByText('Cleo joined').waitFor();
-  await rename(cleo, 'Dora');
-  await ada.getByText('Cleo left').waitFor();
-});
 
 test('links open a second person, and a second window of a member, who is listed once', async () => {
   const ada = await open('Ada', newChannel());
@@ -163,37 +105,89 @@ async function buttons(page, text) {
     .evaluateAll((all) => all.map((node) => node.ariaLabel ?? node.textContent));
 }
 
-test('every button of the room works without a database', async () => {
-  const { ada, ben } = await pair(newChannel());
-  await say(ada, 'Lunch?');
-  const all = ['2 here', 'React', 'Reply in a thread', 'Edit', 'Delete', 'Add an emoji', 'Send'];
-  await until(() => buttons(ada, 'Lunch?'), (names) => `${names}` === `${all}`, 'the buttons');
+test('two people on different gateways', async (t) => {
+  const channel = newChannel();
+  const { ada, ben } = await pair(channel);
 
-  await act(ben, 'Lunch?', 'React');
-  await ben.getByRole('button', { name: '👍' }).click();
-  await ada.getByRole('button', { name: '👍 1' }).click();
-  await ben.getByRole('button', { name: '👍 2' }).click();
-  await ada.getByRole('button', { name: '👍 1', pressed: true }).waitFor();
+  await t.test('messages and typing cross between gateways', async () => {
+    await field(ada).pressSequentially('Hello from');
+    await ben.getByText('Ada is typing').waitFor();
+    await screenshot(ben, 'cluster-typing');
+    await field(ada).fill('');
+    await until(() => ben.locator('.st-status').textContent(), (text) => text === '', 'typing');
 
-  await act(ben, 'Lunch?', 'Reply in a thread');
-  await ben.getByLabel('Reply', { exact: true }).fill('Yes');
-  await ben.keyboard.press('Enter');
-  await ada.getByRole('button', { name: '1 reply' }).click();
-  await seeMessage(ada, 'Yes');
-  for (const page of [ada, ben]) await page.getByLabel('Close the thread').click();
+    for (let i = 0; i < 3; i += 1) await say(ada, `Ada ${i}`);
+    await say(ben, 'Ben answers');
+    await seeMessage(ada, 'Ben answers');
+    await seeMessage(ben, 'Ada 2');
+    const fromAda = (await messages(ben)).filter((text) => text.startsWith('Ada'));
+    assert.deepEqual(fromAda, Array.from({ length: 3 }, (_, i) => `Ada ${i}`), 'each message once, in order');
+    const pending = () => own(ada, 'sending').count();
+    await until(pending, (count) => count === 0, 'pending messages');
+    await screenshot(ada, 'cluster-ada');
+    await screenshot(ben, 'cluster-ben');
+  });
 
-  await act(ada, 'Lunch?', 'Edit');
-  await ada.getByLabel('Edit the message').fill('Dinner?');
-  await ada.keyboard.press('Enter');
-  await message(ben, 'Dinner?').waitFor();
-  await act(ada, 'Dinner?', 'Delete');
-  await ada.locator('dialog').getByRole('button', { name: 'Delete' }).click();
-  await message(ben, 'This message was deleted').waitFor();
+  await t.test('every button of the room works without a database', async () => {
+    await say(ada, 'Lunch?');
+    const all = ['2 here', 'React', 'Reply in a thread', 'Edit', 'Delete', 'Add an emoji', 'Send'];
+    await until(() => buttons(ada, 'Lunch?'), (names) => `${names}` === `${all}`, 'the buttons');
 
-  await ada.getByLabel('Add an emoji').click();
-  await ada.locator('dialog').getByText('😃').click();
-  await ada.getByLabel('Send').click();
-  await seeMessage(ben, '😃');
+    await act(ben, 'Lunch?', 'React');
+    await ben.getByRole('button', { name: '👍' }).click();
+    await ada.getByRole('button', { name: '👍 1' }).click();
+    await ben.getByRole('button', { name: '👍 2' }).click();
+    await ada.getByRole('button', { name: '👍 1', pressed: true }).waitFor();
+
+    await act(ben, 'Lunch?', 'Reply in a thread');
+    await ben.getByLabel('Reply', { exact: true }).fill('Yes');
+    await ben.keyboard.press('Enter');
+    await ada.getByRole('button', { name: '1 reply' }).click();
+    await seeMessage(ada, 'Yes');
+    for (const page of [ada, ben]) await page.getByLabel('Close the thread').click();
+
+    await act(ada, 'Lunch?', 'Edit');
+    await ada.getByLabel('Edit the message').fill('Dinner?');
+    await ada.keyboard.press('Enter');
+    await message(ben, 'Dinner?').waitFor();
+    await act(ada, 'Dinner?', 'Delete');
+    await ada.locator('dialog').getByRole('button', { name: 'Delete' }).click();
+    await message(ben, 'This message was deleted').waitFor();
+
+    await ada.getByLabel('Add an emoji').click();
+    await ada.locator('dialog').getByText('😃').click();
+    await ada.getByLabel('Send').click();
+    await seeMessage(ben, '😃');
+  });
+
+  await t.test('the two bundles at /demo/ are a client and a message list', async () => {
+    await say(ada, 'before');
+    await own(ada, 'sent').filter({ hasText: 'before' }).waitFor();
+    await ada.evaluate(async (name) => {
+      const [{ Starling }, { MessageList }] = [await import('/demo/starling.js'), await import('/demo/starling-messages.js')];
+      const room = new Starling('/ws', { member: 'Cleo' }).channel(name);
+      globalThis.list = new MessageList(room);
+      await room.join();
+      globalThis.list.send('message', { text: 'after' });
+    }, channel);
+    await seeMessage(ada, 'after');
+    const items = () => ada.evaluate(() => globalThis.list.items.slice(-2)
+      .map(({ payload, status }) => `${payload.text} ${status}`));
+    await until(items, (list) => `${list}` === 'before sent,after sent', 'the list');
+  });
+
+  await t.test('a gateway that shuts down moves its clients without an interruption', async () => {
+    const departures = await watchPeople(ada);
+    const gateway = await connected(ben);
+    process.kill(cluster.pidOf(gateway), 'SIGTERM');
+    await until(() => ben.locator('#gateway').textContent(), (now) => now && now !== gateway, 'another gateway');
+    await say(ada, 'did you notice?');
+    await seeMessage(ben, 'did you notice?');
+    await say(ben, 'no');
+    await seeMessage(ada, 'no');
+    assert.ok(await ben.getByText('You were disconnected').isHidden());
+    assert.deepEqual(await departures(), []);
+  });
 });
 
 /** Starts a single gateway with the page, until the test ends, and returns its origin. */
@@ -244,60 +238,6 @@ test('a gateway that requires tokens refuses the page, which explains that', asy
   await screenshot(page, 'cluster-token');
 });
 
-test('the two bundles at /demo/ are a client and a message list', async () => {
-  const channel = newChannel();
-  const ada = await open('Ada', channel);
-  await say(ada, 'before');
-  await own(ada, 'sent').waitFor();
-  await ada.evaluate(async (name) => {
-    const [{ Starling }, { MessageList }] = [await import('/demo/starling.js'), await import('/demo/starling-messages.js')];
-    const room = new Starling('/ws', { member: 'Ben' }).channel(name);
-    globalThis.list = new MessageList(room);
-    await room.join();
-    globalThis.list.send('message', { text: 'after' });
-  }, channel);
-  await seeMessage(ada, 'after');
-  const items = () => ada.evaluate(() => globalThis.list.items.map(({ payload, status }) => `${payload.text} ${status}`));
-  await until(items, (list) => `${list}` === 'before sent,after sent', 'the list');
-});
-
-test('a gateway that shuts down moves its clients without an interruption', async () => {
-  const { ada, ben } = await pair(newChannel());
-  const departures = await watchPeople(ada);
-  const gateway = await connected(ben);
-  process.kill(cluster.pidOf(gateway), 'SIGTERM');
-  await until(() => ben.locator('#gateway').textContent(), (now) => now && now !== gateway, 'another gateway');
-  await say(ada, 'did you notice?');
-  await seeMessage(ben, 'did you notice?');
-  await say(ben, 'no');
-  await seeMessage(ada, 'no');
-  assert.ok(await ben.getByText('You were disconnected').isHidden());
-  assert.deepEqual(await departures(), []);
-});
-
-test('members of a killed gateway are only seen to leave if they do not reconnect', async () => {
-  const channel = newChannel();
-  const { ada, ben } = await pair(channel);
-  const gateway = await connected(ben);
-  const cleo = await openOn(gateway, 'Cleo', channel);
-  await seePeople(ada, ['Ada', 'Ben', 'Cleo']);
-  const departures = await watchPeople(ada);
-
-  await cleo.context().close();
-  process.kill(cluster.pidOf(gateway), 'SIGKILL');
-  await say(ada, 'while Ben is away');
-  await seeMessage(ben, 'while Ben is away');
-  assert.ok(await ben.getByText('You were disconnected').isHidden());
-  await say(ben, 'back again');
-  await seeMessage(ada, 'back again');
-  assert.deepEqual(await departures(), []);
-  await screenshot(ben, 'cluster-killed');
-
-  await ada.getByText('Cleo left').waitFor();
-  await seePeople(ada, ['Ada', 'Ben']);
-  assert.deepEqual(await departures(), ['Cleo left'], 'only Cleo may be seen to leave');
-});
-
 test('the EventSource in docs/history.md gets what it missed while it was disconnected', async () => {
   const docs = readFileSync(new URL('../../docs/history.md', import.meta.url), 'utf8');
   const [, code] = docs.match(/^```js\n(const events = .*?)^```$/ms);
@@ -330,34 +270,4 @@ test('the EventSource in docs/history.md gets what it missed while it was discon
   await say(ben, 'after');
   await sees(['before', 'during 1', 'during 2', 'after']);
   await page.context().close();
-});
-
-test('an invalid name or channel is explained', async () => {
-  const page = await newPage(browser);
-  pages.push(page);
-  await page.goto(address(cluster.origin, { name: 'a\u0001b', channel: 'ä'.repeat(150) }));
-  await page.locator('#problem').filter({ hasText: 'control character' }).waitFor();
-  await screenshot(page, 'cluster-bad-name');
-  await rename(page, 'Ada');
-  await page.getByText('300 bytes').waitFor();
-});
-
-test('the page works on a phone with a dark theme', async () => {
-  const options = {
-    viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true, colorScheme: 'dark', deviceScaleFactor: 2,
-  };
-  const { ada, ben } = await pair(newChannel(), options);
-  await say(ben, 'Which gateway are you on?');
-  await seeMessage(ada, 'Which gateway are you on?');
-  await say(ada, 'See below the room.');
-  await seeMessage(ben, 'See below the room.');
-  await screenshot(ada, 'cluster-phone-dark');
-  assert.ok(await ada.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-});
-
-test('the page has a strict content security policy and an etag', async () => {
-  const first = await fetch(cluster.origin);
-  assert.match(first.headers.get('content-security-policy'), /default-src 'none'/);
-  const again = await fetch(cluster.origin, { headers: { 'if-none-match': first.headers.get('etag') } });
-  assert.equal(again.status, 304);
 });

@@ -1,4 +1,4 @@
-// The dashboard with a fake and a real cluster. It also takes screenshots, for manual review.
+// The dashboard with a fake and a real cluster.
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
@@ -9,7 +9,6 @@ import { FakeAdmin, gateway } from './lib/fakeadmin.mjs';
 import { lowContrast, sticksOut } from './lib/layout.mjs';
 
 const WIDE = { viewport: { width: 1280, height: 860 } };
-const PHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 const SMALLEST = { viewport: { width: 320, height: 568 }, isMobile: true, hasTouch: true };
 
 let browser;
@@ -40,10 +39,7 @@ const text = (page, selector) => page.locator(selector).innerText();
 const texts = (page, selector) => page.locator(selector).allInnerTexts();
 const focused = (page) => page.evaluate(() => document.activeElement.id || document.activeElement.textContent);
 
-const SCREENS = {
-  light: WIDE, dark: { ...WIDE, colorScheme: 'dark' },
-  phone: PHONE, 'phone-dark-320': { ...SMALLEST, colorScheme: 'dark' },
-};
+const SCREENS = { laptop: WIDE, phone: SMALLEST };
 
 for (const [name, options] of Object.entries(SCREENS)) {
   test(`a cluster with every kind of problem fits the page and is readable: ${name}`, async () => {
@@ -54,7 +50,10 @@ for (const [name, options] of Object.entries(SCREENS)) {
     assert.deepEqual(await sticksOut(page), []);
     const fits = await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
     assert.ok(fits, 'the page must not scroll horizontally');
-    assert.deepEqual(await page.evaluate(lowContrast), []);
+    for (const colorScheme of ['light', 'dark']) {
+      await page.emulateMedia({ colorScheme });
+      assert.deepEqual(await page.evaluate(lowContrast), [], colorScheme);
+    }
     if (options.hasTouch) {
       const small = await page.evaluate(() => [...document.querySelectorAll('button, input')]
         .filter((node) => node.checkVisibility() && node.getBoundingClientRect().height < 44)
@@ -96,11 +95,8 @@ test('all problems of a cluster are shown', async () => {
   assert.ok((await texts(page, '#members li')).includes('<img src=x onerror=alert(1)>'), 'names must stay text');
   assert.match(await page.locator('#c-connections svg').getAttribute('aria-label'),
     /^Connections: 13,\d+, between 1\d,\d+ and 1\d,\d+ in the last ten minutes$/);
-});
 
-test('neighboring figures, empty bars and the lines of a chart can be told apart', async () => {
-  troubled(fake);
-  const page = await open();
+  // Neighboring figures, empty bars and the lines of a chart can be told apart.
   const style = (selector, name) => page.locator(selector).first().evaluate((node, key) => getComputedStyle(node)[key], name);
   assert.equal(await style('#t-stored small', 'display'), 'block');
   assert.equal(await style('.load progress', 'backgroundColor'), 'rgba(0, 0, 0, 0)');

@@ -1,4 +1,4 @@
-// The pages of examples/, each in two browsers. It also takes screenshots, for manual review.
+// The pages of examples/, each in two browsers.
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
@@ -8,7 +8,7 @@ import { ODD } from './lib/people.mjs';
 import { Program } from './lib/program.mjs';
 
 const PHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
-const SCREENS = { light: {}, dark: { colorScheme: 'dark' }, phone: PHONE };
+const SCREENS = { laptop: {}, phone: PHONE };
 
 let browser;
 let program;
@@ -36,7 +36,10 @@ async function open(options) {
 async function checkLayout(page, name) {
   await screenshot(page, name);
   assert.deepEqual(await sticksOut(page), [], name);
-  assert.deepEqual(await page.evaluate(lowContrast), [], name);
+  for (const colorScheme of ['light', 'dark']) {
+    await page.emulateMedia({ colorScheme });
+    assert.deepEqual(await page.evaluate(lowContrast), [], `${name}, ${colorScheme}`);
+  }
 }
 
 for (const [name, options] of Object.entries(SCREENS)) {

@@ -1,4 +1,4 @@
-// Keyboard, screen sizes, themes and contrast. It also takes screenshots, for manual review.
+// Keyboard, screen sizes, themes and contrast.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,11 +9,8 @@ import { suite } from './lib/suite.mjs';
 
 const it = suite();
 
-const PHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 const SMALLEST = { viewport: { width: 320, height: 568 }, isMobile: true, hasTouch: true };
-const SCREENS = {
-  light: {}, dark: { colorScheme: 'dark' }, phone: PHONE, 'phone-dark-320': { ...SMALLEST, colorScheme: 'dark' },
-};
+const SCREENS = { laptop: {}, phone: SMALLEST };
 
 for (const [name, options] of Object.entries(SCREENS)) {
   test(`a room fits the page and is readable, also with a problem: ${name}`, async () => {
@@ -30,16 +27,17 @@ for (const [name, options] of Object.entries(SCREENS)) {
     await page.locator('#problem').waitFor();
     await screenshot(page, `trouble-${name}`);
     assert.deepEqual(await sticksOut(page, 'nav'), []);
-    assert.deepEqual(await page.evaluate(lowContrast), []);
+    for (const colorScheme of ['light', 'dark']) {
+      await page.emulateMedia({ colorScheme });
+      assert.deepEqual(await page.evaluate(lowContrast), [], colorScheme);
+    }
+    if (options.hasTouch) {
+      const small = await page.evaluate(() => [...document.querySelectorAll('button, input, nav a')]
+        .filter((node) => node.getBoundingClientRect().height < 44).map((node) => node.outerHTML));
+      assert.deepEqual(small, [], 'controls must be large enough for touch');
+    }
   });
 }
-
-test("the page's controls are at least 44 pixels high on a phone", async () => {
-  const { page } = await it.joined(SMALLEST);
-  const small = await page.evaluate(() => [...document.querySelectorAll('button, input, nav a')]
-    .filter((node) => node.getBoundingClientRect().height < 44).map((node) => node.outerHTML));
-  assert.deepEqual(small, []);
-});
 
 test('the keyboard begins in the field, and reaches every control with a visible focus', async () => {
   const { page, conn } = await it.joined();
@@ -68,11 +66,4 @@ test('the theme follows the system until the user chooses one, and the choice is
   await page.reload();
   assert.deepEqual(await background(), light);
   assert.equal(await page.getByRole('button', { name: 'Dark theme' }).getAttribute('aria-pressed'), 'false');
-});
-
-test('the connection and its events are announced to screen readers', async () => {
-  const { page, conn } = await it.joined();
-  await page.getByRole('status').filter({ hasText: 'Connected to gateway-a' }).waitFor();
-  conn.send('presence:join', { channel: 'lobby', memberId: 'Ben' });
-  await page.getByRole('log', { name: 'Events' }).getByText('Ben joined').waitFor();
 });

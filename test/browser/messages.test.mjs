@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import { act, connected, field, message, messages, own, say, until } from './lib/browser.mjs';
+import { act, field, message, messages, own, say, until } from './lib/browser.mjs';
 import { confirmLikeSafari, inView, ODD } from './lib/people.mjs';
 import { suite } from './lib/suite.mjs';
 
@@ -10,42 +10,47 @@ const it = suite();
 beforeEach(() => { it.fake.messages = []; });
 
 async function remove(page, text) {
-  await own(page, 'sent').waitFor();
   await act(page, text, 'Delete');
   await page.locator('dialog').getByRole('button', { name: 'Delete' }).click();
 }
 
-test('an edit is sent and shown, and is no typing', async () => {
+test('changing a message', async (t) => {
   const { page, conn } = await it.joined();
-  await say(page, 'helo');
-  await own(page, 'sent').waitFor();
-  await act(page, 'helo', 'Edit');
-  await page.getByLabel('Edit the message').fill('hello');
-  await page.keyboard.press('Enter');
-  assert.deepEqual((await conn.received('edit')).payload.payload, { text: 'hello' });
-  await message(page, /hello\s*\(edited\)/).waitFor();
-  assert.equal(conn.all('typing').filter(({ payload }) => payload.typing).length, 1);
-});
 
-test('a deleted message keeps its place', async () => {
-  const { page, conn } = await it.joined();
-  await say(page, 'oops');
-  await own(page, 'sent').waitFor();
-  conn.event('m-2', 'Ben', { text: 'what?' });
-  await message(page, 'what?').waitFor();
-  await remove(page, 'oops');
-  await conn.received('delete');
-  await until(() => messages(page), (list) => `${list}` === 'This message was deleted.,what?', 'messages');
-});
+  await t.test('an edit is sent and shown, and is no typing', async () => {
+    await say(page, 'helo');
+    await own(page, 'sent').waitFor();
+    await act(page, 'helo', 'Edit');
+    await page.getByLabel('Edit the message').fill('hello');
+    await page.keyboard.press('Enter');
+    assert.deepEqual((await conn.received('edit')).payload.payload, { text: 'hello' });
+    await message(page, /hello\s*\(edited\)/).waitFor();
+    assert.equal(conn.all('typing').filter(({ payload }) => payload.typing).length, 1);
+  });
 
-test('a change that the gateway refuses is undone, and the reason is shown', async () => {
-  it.fake.answers.delete('delete');
-  const { page, conn } = await it.joined();
-  await say(page, 'stays');
-  await remove(page, 'stays');
-  conn.error(await conn.received('delete'), { code: 'forbidden', message: 'edit is not allowed' });
-  await page.getByText('Not deleted: You may not do this here.').waitFor();
-  assert.deepEqual(await messages(page), ['stays']);
+  await t.test('a deleted message keeps its place', async () => {
+    conn.event('m-2', 'Ben', { text: 'what?' });
+    await message(page, 'what?').waitFor();
+    await remove(page, 'hello');
+    await conn.received('delete');
+    await until(() => messages(page), (list) => `${list}` === 'This message was deleted.,what?', 'messages');
+  });
+
+  await t.test('a change that the gateway refuses is undone, and the reason is shown', async () => {
+    it.fake.answers.delete('delete');
+    await say(page, 'stays');
+    await own(page, 'sent').filter({ hasText: 'stays' }).waitFor();
+    await remove(page, 'stays');
+    conn.error(await conn.received('delete', 1), { code: 'forbidden', message: 'edit is not allowed' });
+    await page.getByText('Not deleted: You may not do this here.').waitFor();
+    assert.equal((await messages(page)).at(-1), 'stays');
+  });
+
+  await t.test('a key that confirms a word of an input method sends nothing', async () => {
+    await field(page).fill('東京');
+    await confirmLikeSafari(field(page));
+    assert.deepEqual([await field(page).inputValue(), (await messages(page)).at(-1)], ['東京', 'stays']);
+  });
 });
 
 test('after a gap, the history replaces the messages, also the one under the mouse', async () => {
@@ -59,14 +64,7 @@ test('after a gap, the history replaces the messages, also the one under the mou
   await message(page, 'newer').waitFor();
 });
 
-test('a key that confirms a word of an input method sends nothing', async () => {
-  const { page } = await it.joined();
-  await field(page).fill('東京');
-  await confirmLikeSafari(field(page));
-  assert.deepEqual([await field(page).inputValue(), await messages(page)], ['東京', []]);
-});
-
-test('a draft and an unsent message are still there after a visit to another room', async () => {
+test('a draft and an unsent message are still there after a visit to another room, and after leaving the page', async () => {
   const { page } = await it.joined();
   const open = async (name) => {
     await page.getByRole('link', { name }).click();
@@ -79,24 +77,13 @@ test('a draft and an unsent message are still there after a visit to another roo
   await open('design');
   assert.deepEqual([await field(page).inputValue(), await messages(page)], ['', []]);
   await open('lobby');
-  await it.fake.resume();
-  await own(page, 'sent').filter({ hasText: 'see you' }).waitFor();
-  await page.reload();
-  await connected(page);
-  await until(() => field(page).inputValue(), (text) => text === 'half a thought', 'the draft');
-});
-
-test('a message that was written offline is sent after a reload', async () => {
-  const { page } = await it.joined();
-  await it.fake.pause();
-  await page.locator('#status[data-phase=waiting]').waitFor();
-  await say(page, 'see you');
   await own(page, 'sending').waitFor();
   await page.goto('about:blank');
   await it.fake.resume();
   await page.goBack();
   await own(page, 'sent').filter({ hasText: 'see you' }).waitFor();
   assert.deepEqual(await messages(page), ['see you']);
+  await until(() => field(page).inputValue(), (text) => text === 'half a thought', 'the draft');
 });
 
 test('no payload and no member data breaks the page', async () => {

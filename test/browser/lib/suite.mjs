@@ -5,14 +5,20 @@ import { after, afterEach, before, beforeEach } from 'node:test';
 import { address, connected, launch, newPage } from './browser.mjs';
 import { FakeGateway } from './fake.mjs';
 
+/** Hooks also run for subtests, which share the pages of their test. In together.mjs, a name begins with its file. */
+export const isSubtest = (t) => t.fullName.replace(/^\S+\.mjs > /, '') !== t.name;
+
 /** Call this once per test file. The fields of the returned object are reset for each test. */
 export function suite() {
   const it = { browser: null, fake: null, pages: [] };
 
   before(async () => { it.browser = await launch(); });
   after(async () => { await it.browser?.close(); });
-  beforeEach(async () => { it.fake = await FakeGateway.start(); });
-  afterEach(async () => {
+  beforeEach(async (t) => {
+    if (!isSubtest(t)) it.fake = await FakeGateway.start();
+  });
+  afterEach(async (t) => {
+    if (isSubtest(t)) return;
     const problems = it.pages.flatMap((page) => page.problems);
     for (const page of it.pages.splice(0)) await page.context().close();
     await it.fake.close();
@@ -26,20 +32,12 @@ export function suite() {
     return page;
   };
 
-  /**
-   * Opens a page that has joined a channel. Also returns the gateway's side of its connection. With
-   * clock, time in the page only advances with clock.runFor.
-   */
-  it.joined = async ({ name = 'Ada', channel = 'lobby', clock = false, ...options } = {}) => {
+  /** Opens a page that has joined a channel. Also returns the gateway's side of its connection. */
+  it.joined = async ({ name = 'Ada', channel = 'lobby', ...options } = {}) => {
     const page = await it.page(options);
-    if (clock) await page.clock.install();
     const n = it.fake.conns.length;
     await page.goto(address(it.fake.origin, { name, channel }));
     await connected(page);
-    if (clock) {
-      const pause = async () => page.clock.pauseAt(await page.evaluate(() => Date.now()) + 1_000);
-      await pause().catch(pause); // on a busy machine, the second may be over, but the clock has stopped
-    }
     return { page, conn: it.fake.conns[n] };
   };
   return it;
