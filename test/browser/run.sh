@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# Tests the client, the demo page, the dashboard, the pages of examples/ and the getting started guide in
-# headless Chromium, with fake and real gateways. Screenshots go to out/.
+# Tests the components, the custom elements, the demo page, the dashboard, the pages of examples/ and the
+# tutorial, with fake and real gateways. Pages run in headless Chromium, or in Node.js if they need no layout.
 #
+#   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
 #   CHROMIUM=/path/to/chromium   use this browser
 #   STARLING=/path/to/starling   test this program instead of building one
-#   SHORT=1                      only follow the guides, try the pages briefly with real gateways, and skip long tests
 #   CHATS=1                      test examples/chat and examples/ai-chat, which are left out otherwise
+#   GUIDES=1                     follow the guides and the tutorial's further pages, which are left out otherwise
 #   PREACT=1                     run ui*.test.mjs on preact/compat instead of React
-#   ENGINES=webkit,firefox       run engines/*.test.mjs in these (default: chromium,webkit)
-#   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
+#   NO_DOM=1                     run all pages of ui*.test.mjs in Chromium
+#   SCREENSHOTS=1                save pictures of the pages in out/
+#   ENGINES=webkit,firefox       run engines/*.test.mjs in these, or in chromium (default: webkit)
+#   ENGINES_APP=React            run them with the React components instead of the custom elements
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -20,7 +23,7 @@ need_chromium
 
 # choose_engines leaves those in ENGINES that are installed. In CI, none may be missing.
 choose_engines() {
-  local engine wanted=${ENGINES:-chromium,webkit} found="" what
+  local engine wanted=${ENGINES:-webkit} found="" what
   for engine in ${wanted//,/ }; do
     what="the tests in $engine"
     if [ "$engine" = webkit ] && ! { command -v WebKitWebDriver && command -v Xvfb; } >/dev/null; then
@@ -39,106 +42,79 @@ choose_engines() {
   fi
 }
 
+if [ $# -eq 0 ] && [ -n "${CHATS:-}" ]; then
+  set -- react-chat*.test.mjs ai-chat*.test.mjs
+elif [ $# -eq 0 ] && [ -n "${GUIDES:-}" ]; then
+  set -- guides.test.mjs tutorial.test.mjs
+elif [ $# -eq 0 ]; then
+  for file in *.test.mjs; do
+    [[ $file =~ ^(react-chat|ai-chat|guides) ]] || set -- "$@" "$file"
+  done
+fi
+
+# chosen REGEX reports whether the name of a chosen file begins with a match.
+files=" $*"
+chosen() { [[ $files =~ \ ($1) ]]; }
+
+if chosen engines/; then choose_engines; fi
 npm_install .
 build_starling
-
-chosen=$#
-if [ "$chosen" -eq 0 ] && [ -n "${SHORT:-}" ]; then
-  set -- {cluster,echo,outbox,quickstart,tutorial}.test.mjs
-elif [ "$chosen" -eq 0 ]; then
-  chats=() others=()
-  for file in *.test.mjs; do
-    case $file in
-      react-chat* | ai-chat*) chats+=("$file") ;;
-      *) others+=("$file") ;;
-    esac
-  done
-  if [ -n "${CHATS:-}" ]; then set -- "${chats[@]}"; else set -- "${others[@]}"; fi
+for package in js ui; do build_client "../../client/$package"; done
+if chosen 'tutorial|guides|push|quickstart|react-chat|ai-chat|next/'; then build_client ../../client/cli; fi
+if chosen 'ui|elements'; then npm_install ui; fi
+if chosen elements; then npm_install elements; fi
+if chosen echo; then npm_install ../../examples/laravel-echo; fi
+if chosen 'quickstart|react-chat'; then npm_install ../../examples/chat; fi
+if chosen ai-chat; then npm_install ../../examples/ai-chat; fi
+if chosen next/; then npm_install ../../examples/next; fi
+if chosen 'client-nginx|tutorial|guides'; then find_nginx; fi
+if chosen examples; then (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors); fi
+if chosen react-chat; then
+  # Each file of tests has gateways at another address, and tells its browser.
+  (cd ../../examples/chat && VITE_STARLING_URL=ws://gateway.localhost:8080/ws \
+    node_modules/.bin/vite build --logLevel error --emptyOutDir --outDir ../../test/browser/out/chat)
 fi
-case " $* " in
-  *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors) ;;
-esac
-case " $* " in
-  *client-*) build_client ../../client/js ;;
-esac
-case " $* " in
-  *" ui"*)
-    build_client ../../client/js
-    build_client ../../client/ui
-    npm_install ui
-    ;;
-esac
-case " $* " in
-  *" elements"*)
-    for package in js ui; do build_client "../../client/$package"; done
-    for folder in ui elements; do npm_install "$folder"; done
-    ;;
-esac
-case " $* " in
-  *" engines/"*)
-    choose_engines
-    for package in js ui; do build_client "../../client/$package"; done
-    ;;
-esac
-case " $* " in
-  *nginx* | *tutorial* | *guides*) find_nginx ;;
-esac
-case " $* " in
-  *echo*) npm_install ../../examples/laravel-echo ;;
-esac
-case " $* " in
-  *react-chat* | *quickstart*)
-    build_client ../../client/js
-    build_client ../../client/cli
-    build_client ../../client/ui
-    npm_install ../../examples/chat
-    ;;
-esac
-case " $* " in
-  *react-chat*)
-    # Each file of tests has gateways at another address, and tells its browser.
-    (cd ../../examples/chat && VITE_STARLING_URL=ws://gateway.localhost:8080/ws \
-      node_modules/.bin/vite build --logLevel error --emptyOutDir --outDir ../../test/browser/out/chat)
-    ;;
-esac
-case " $* " in
-  *tutorial* | *marketplace* | *guides* | *push*) for package in js ui cli; do build_client "../../client/$package"; done ;;
-esac
-case " $* " in
-  *push*)
-    WHOLE_CHROMIUM=$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)
-    export WHOLE_CHROMIUM
-    ;;
-esac
-case " $* " in
-  *marketplace*) npm_install ../../examples/next ;;
-esac
-case " $* " in
-  *tutorial*)
-    # Without it, the tutorial for Python is skipped.
-    if command -v micromamba >/dev/null; then
-      PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
-      export PYTHON
-    fi
-    ;;
-esac
-case " $* " in
-  *ai-chat*)
-    for package in js cli; do build_client "../../client/$package"; done
-    npm_install ../../examples/ai-chat
-    ;;
-esac
-if [ "$chosen" -gt 0 ]; then node_test --test-concurrency=2 "$@"; fi
+if chosen push; then
+  WHOLE_CHROMIUM=$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)
+  export WHOLE_CHROMIUM
+fi
+# Without it, the tutorial for Python is skipped.
+if chosen tutorial && [ -n "${GUIDES:-}" ] && command -v micromamba >/dev/null; then
+  PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
+  export PYTHON
+fi
 
-# test_file prints the results of a file in one piece.
-test_file() {
+# The files of a group share a process. Files that install or start whole apps get their own.
+ui="" elements="" engines="" pages="" alone=()
+for file; do
+  case $file in
+    ui*.test.mjs) ui="$ui $file" ;;
+    elements*.test.mjs) elements="$elements $file" ;;
+    engines/*) engines="$engines $file" ;;
+    tutorial* | guides* | push* | quickstart* | react-chat* | ai-chat* | next/*) alone+=("$file") ;;
+    *.test.mjs) pages="$pages $file" ;;
+    *) alone+=("$file") ;;
+  esac
+done
+groups=()
+for group in "$ui" "$elements" "$engines" "$pages" ${alone[@]+"${alone[@]}"}; do
+  if [ -n "$group" ]; then groups+=("${group# }"); fi
+done
+
+# test_group FILES tests the files of one group, which are separated by spaces.
+test_group() {
+  if [[ $1 == *" "* ]]; then FILES=$1 node_test together.mjs; else node_test "$1"; fi
+}
+
+# report_group FILES prints the results of a group in one piece.
+report_group() {
   local output status=0
-  output=$(node_test "$1" 2>&1) || status=1
+  output=$(test_group "$1" 2>&1) || status=1
   printf '\n=== %s\n%s\n' "$1" "$output"
   return "$status"
 }
 
-# Node would sort the files by name. The largest must start first, or it runs alone at the end.
-export -f node_test test_file
-# shellcheck disable=SC2011,SC2016 # the names are plain, and the other shell expands $0
-ls -S -- "$@" | xargs -n 1 -P 3 bash -c 'test_file "$0"'
+if [ "${#groups[@]}" -eq 1 ]; then test_group "${groups[0]}"; fi
+export -f node_test test_group report_group
+# shellcheck disable=SC2016 # the other shell expands $0
+printf '%s\0' "${groups[@]}" | xargs -0 -n 1 -P 3 bash -c 'report_group "$0"'

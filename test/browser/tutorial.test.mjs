@@ -18,6 +18,8 @@ import { PATIENCE_MS, launch, newPage, screenshot, until } from './lib/browser.m
 import { inView, ODD } from './lib/people.mjs';
 import { publishPackages } from './lib/registry.mjs';
 
+/** Why the tests of the further pages are skipped, if so. */
+const further = !process.env.GUIDES && 'needs GUIDES=1';
 const temp = mkdtempSync(join(tmpdir(), 'starling-tutorial-'));
 const [app, deployed, PATH] = [join(temp, 'my-chat'), join(temp, 'deployed'), join(temp, 'bin')];
 const env = {
@@ -189,12 +191,12 @@ async function tryOwnDesign(t, variant) {
   assert.deepEqual([...ann.problems, ...ben.problems], []);
 }
 
-test('the chat with hooks', async (t) => {
+test('the chat with hooks', { skip: further }, async (t) => {
   open('docs/tutorial/hooks.md');
   await tryOwnDesign(t, 'hooks');
 });
 
-test('the chat in Vue', async (t) => {
+test('the chat in Vue', { skip: further }, async (t) => {
   await terminals.page.stop();
   const [install, vite] = open('docs/tutorial/vue.md')[0].split('\n');
   await run(`npm uninstall react react-dom\n${install}`);
@@ -202,12 +204,12 @@ test('the chat in Vue', async (t) => {
   await sendPicture(await visit(t, 'ann'), await visit(t, 'ben'), 'From Vue');
 });
 
-test('the chat with composables', async (t) => {
+test('the chat with composables', { skip: further }, async (t) => {
   open('docs/tutorial/composables.md');
   await tryOwnDesign(t, 'vue');
 });
 
-test('the chat in Python, without a bundler', { skip: !process.env.PYTHON && 'needs micromamba' }, async (t) => {
+test('the chat in Python, without a bundler', { skip: further || (!process.env.PYTHON && 'needs micromamba') }, async (t) => {
   await stopAll();
   for (const name of ['cluster.yaml', '.env', '.starling']) rmSync(join(app, name), { recursive: true });
   const [dev, backend] = open('docs/tutorial/python.md');
@@ -235,7 +237,7 @@ function startNginx() {
   return start('nginx', `exec ${process.env.NGINX_PROGRAM} -e stderr -c ${temp}/nginx.conf`);
 }
 
-test('the first chat goes to production', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, async (t) => {
+test('the first chat goes to production', { skip: further || (!process.env.NGINX_PROGRAM && 'needs nginx') }, async (t) => {
   await stopAll();
   const database = await startDatabase(join(temp, 'database'));
   const visitors = await launch(`--host-resolver-rules=MAP * 127.0.0.1:${ports[443]}`, '--no-proxy-server');
