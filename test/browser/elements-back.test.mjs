@@ -2,36 +2,50 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KEEP_PAGES, until } from './lib/browser.mjs';
+import { until } from './lib/browser.mjs';
 import { badge, hasValue, useApp } from './lib/elements-site.mjs';
 import { act, button, field, gone, message, say } from './lib/ui-steps.mjs';
 
-const app = useApp({ flags: [KEEP_PAGES] });
+const app = useApp();
 const room = (channel) => `<starling-room token-url="/token" channel="${channel}"></starling-room>`;
 const texts = async (channel) => (await app.site.backend.history(channel)).messages.map(({ payload }) => payload.text);
+const leave = (page, body) => page.followLink(app.site.origin + app.add(body));
 
-/** Follows a link to a new page. */
-async function leave(page, body) {
-  const address = app.site.origin + app.add(body);
-  await page.evaluate(`globalThis.isKept = true; location.href = "${address}"`);
-  await page.waitForURL(address);
-}
-
-async function back(page) {
+test('Chromium keeps the page, asks before a waiting message is left, and the restored page catches up', async () => {
+  const { member, channel } = await app.member();
+  const [next, asked] = [app.site.origin + app.add(room(channel)), []];
+  const page = await app.open(member, room(channel));
+  page.on('dialog', (dialog) => asked.push(dialog.type()) && dialog.accept());
+  await field(page).click();
+  await field(page).fill('First');
+  await page.evaluate(`globalThis.isKept = true; location.href = "${next}"`);
+  await page.waitForURL(next);
+  await hasValue(field(page), 'First');
+  await page.evaluate(() => {
+    WebSocket.prototype.send = () => {};
+    const { now } = Date;
+    // With a connection, the page only asks about a message that has waited for a while.
+    addEventListener('beforeunload', () => { Date.now = () => now() + 2_000; }, { capture: true });
+  });
+  await field(page).press('Enter');
+  await field(page).fill('Second');
   await page.evaluate('history.back()');
   await until(() => page.evaluate('globalThis.isKept').catch(() => false), Boolean, 'the restored page');
-}
+  await hasValue(field(page), 'Second');
+  await until(() => texts(channel), (all) => all.includes('First'), 'the message');
+  assert.deepEqual(asked, ['beforeunload']);
+});
 
 test("a restored page has the tab's latest draft, and not one that was sent", async () => {
   const { member, channel } = await app.member();
-  const page = await app.open(member, room(channel));
+  const page = await app.render(member, room(channel));
   await field(page).fill('First');
   await leave(page, room(channel));
   await hasValue(field(page), 'First');
   await field(page).press('Enter');
   await until(() => texts(channel), (all) => all.includes('First'), 'the message');
   await field(page).fill('Second');
-  await back(page);
+  await page.goBack();
   await hasValue(field(page), 'Second');
   await page.reload();
   await hasValue(field(page), 'Second');
@@ -39,34 +53,30 @@ test("a restored page has the tab's latest draft, and not one that was sent", as
 
 test('a restored page with only a badge sends the message that a later one has left', async () => {
   const { member, channel } = await app.member();
-  const page = await app.open(member, '<starling-badge token-url="/token"></starling-badge>');
+  const page = await app.render(member, '<starling-badge token-url="/token"></starling-badge>');
   await badge(page, 1).waitFor();
   await page.addInitScript(() => { WebSocket.prototype.send = () => {}; });
   await leave(page, room(channel));
   await say(page, 'From the tunnel');
-  page.on('dialog', (dialog) => dialog.accept());
-  await back(page);
+  await page.goBack();
   await until(() => texts(channel), (all) => all.includes('From the tunnel'), 'the message');
 });
 
 test('a restored page does not connect as a member who has signed out since', async () => {
   const { member, channel } = await app.member();
-  const prepare = (page) => page.addInitScript(() => {
-    globalThis.dialed = 0;
-    globalThis.WebSocket = new Proxy(WebSocket, { construct: (Socket, args) => ++globalThis.dialed && new Socket(...args) });
-  });
-  const page = await app.open(member, room(channel), { prepare });
+  const page = await app.render(member, room(channel));
   await message(page, 'Welcome').waitFor();
+  const dialed = page.sockets.length;
   await leave(page, 'Goodbye');
   await page.context().clearCookies();
-  await back(page);
+  await page.goBack();
   await page.getByText('Sign in to chat.').waitFor();
-  assert.equal(await page.evaluate('dialed'), 1);
+  assert.equal(page.sockets.length, dialed);
 });
 
 test('a restored page does not bring back a failed message that a later one has discarded', async () => {
   const { member, channel } = await app.member();
-  const page = await app.open(member, room(channel));
+  const page = await app.render(member, room(channel));
   await message(page, 'Welcome').waitFor();
   await page.evaluate(() => {
     const { send } = WebSocket.prototype;
@@ -76,7 +86,7 @@ test('a restored page does not bring back a failed message that a later one has 
   await button(page, 'Discard').waitFor();
   await leave(page, room(channel));
   await button(page, 'Discard').click();
-  await back(page);
+  await page.goBack();
   await gone(message(page, 'Oops'));
   assert.doesNotMatch(await page.evaluate('JSON.stringify([sessionStorage, localStorage])'), /Oops/);
 });
@@ -84,8 +94,7 @@ test('a restored page does not bring back a failed message that a later one has 
 test('a restored page makes no waiting edit or deletion that a later one has replaced or given up', async () => {
   const { member, channel } = await app.member();
   for (const text of ['At ten', 'Keep me']) await app.site.say(channel, member, text);
-  const page = await app.open(member, room(channel));
-  page.on('dialog', (dialog) => dialog.accept());
+  const page = await app.render(member, room(channel));
   async function edit(text) {
     await field(page, 'Edit the message').fill(text);
     await field(page, 'Edit the message').press('Enter');
@@ -105,7 +114,7 @@ test('a restored page makes no waiting edit or deletion that a later one has rep
   await button(message(page, 'At ten'), 'Try again').click();
   await edit('At noon');
   await until(() => texts(channel), (all) => all.includes('At noon'), 'the edit');
-  await back(page);
+  await page.goBack();
   await say(page, 'Last');
   const all = await until(() => texts(channel), (now) => now.includes('Last'), 'the message');
   assert.deepEqual(all.slice(1), ['At noon', 'Keep me', 'Last']);
@@ -120,12 +129,11 @@ test("a restored page sends its waiting messages before a later page's", async (
     WebSocket.prototype.send = () => {};
     addEventListener('pageshow', ({ persisted }) => { if (persisted) WebSocket.prototype.send = send; });
   });
-  const page = await app.open(member, room(channel), { prepare });
-  page.on('dialog', (dialog) => dialog.accept());
+  const page = await app.render(member, room(channel), { prepare });
   await say(page, 'First');
   await leave(page, room(channel));
   await say(page, 'Second');
-  await back(page);
+  await page.goBack();
   const all = await until(() => texts(channel), ({ length }) => length === 3, 'the messages');
   assert.deepEqual(all.slice(1), ['First', 'Second']);
 });
@@ -137,14 +145,13 @@ test("a restored page of the previous member shows nothing, and erases neither t
     if (performance.getEntriesByType('navigation')[0].type !== 'reload') WebSocket.prototype.send = () => {};
     addEventListener('pagehide', () => { globalThis.fetch = () => new Promise(() => {}); });
   });
-  const page = await app.open(member, room(channel), { prepare });
-  page.on('dialog', (dialog) => dialog.accept());
+  const page = await app.render(member, room(channel), { prepare });
   await field(page).fill('Previous');
   await app.site.signIn(page, 'zed');
   await leave(page, room(channel));
   await say(page, 'Waiting');
   await field(page).fill('Next');
-  await back(page);
+  await page.goBack();
   assert.deepEqual([await field(page).count(), await page.getByText('Welcome').count()], [0, 0]);
   await page.reload();
   await message(page, 'Welcome').waitFor();
@@ -155,7 +162,7 @@ test("a restored page of the previous member shows nothing, and erases neither t
 
 test('a restored page that had been disconnected does not bring back a draft that a later one has sent', async () => {
   const { member, channel } = await app.member();
-  const page = await app.open(member, room(channel));
+  const page = await app.render(member, room(channel));
   await message(page, 'Welcome').waitFor();
   await field(page).fill('Unfinished');
   await page.context().clearCookies();
@@ -168,6 +175,6 @@ test('a restored page that had been disconnected does not bring back a draft tha
   await field(page).press('Enter');
   await until(() => texts(channel), (all) => all.includes('Unfinished'), 'the message');
   await field(page).fill('Later');
-  await back(page);
+  await page.goBack();
   await hasValue(field(page), 'Later');
 });

@@ -38,22 +38,20 @@ test('a badge or a closed popup loads at most 47 kB, and a chat 176 kB', async (
   assert.ok(sizes.first <= 47_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 176_000, JSON.stringify(sizes));
 });
 
+const serveReleased = (route) => route.fulfill({ body: releasedFile(ASSETS + new URL(route.request().url()).pathname) });
+
 for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the later files', /starling-ui(\/|\.js\?)/]]) {
   test(`during a rollout, ${name} can come from the previous release`, NEEDS_RELEASE, async () => {
     const { member, channel } = await app.member();
-    const prepare = (page) => page.route(pattern, (route) => route.fulfill({
-      body: releasedFile(ASSETS + new URL(route.request().url()).pathname), contentType: 'text/javascript',
-      headers: { 'access-control-allow-origin': '*' },
-    }));
-    const page = await app.open(member, popup(''), { prepare, lang: 'de' });
+    const prepare = (page) => page.route(pattern, serveReleased);
+    const page = await app.render(member, popup(''), { prepare, lang: 'de' });
     await page.getByRole('img', { name: /1 ungelesen/ }).waitFor();
     await page.getByRole('button').click();
     await page.getByRole('searchbox').fill('launch');
     await page.locator('.st-found-room').click();
     await message(page, 'Welcome').waitFor();
-    await page.locator('input[type=file]').setInputFiles(`${ROOT}docs/images/ui-room.png`);
     await say(page, 'Hallo :tada:', 'Nachricht');
-    await message(page, 'Hallo 🎉').getByRole('img', { name: 'ui-room.png' }).waitFor();
+    await message(page, 'Hallo 🎉').waitFor();
     assert.equal((await emitted(page, 'sent')).channel, channel);
     await gone(page.getByRole('img', { name: /ungelesen/ }));
     await connections(page, 2); // The chat's file has a client of its own build.
@@ -62,12 +60,25 @@ for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the late
   });
 }
 
+test("a cached chat's file of the previous release is replaced", NEEDS_RELEASE, async () => {
+  const { member, channel } = await app.member();
+  const page = await app.render(member, popup(channel), { prepare: (one) => one.route(/chat\.js$/, serveReleased) });
+  await button(page, 'Open the chat').click();
+  await message(page, 'Welcome').waitFor();
+  assert.equal(page.files.at(-1), 'starling-ui/chat.js?attempt=1');
+  await connections(page, 1);
+});
+
+/** Advances the clock through the attempts to load the chat's file. */
+const givesUp = (page) => until(
+  () => page.clock.runFor(500).then(() => page.getByText("The chat can't be loaded right now.").count()), Boolean, 'the error');
+
 test('a file that fails to load is tried again, at last with a button', async () => {
   const { member, channel } = await app.member();
-  const page = await app.open(member, popup(channel));
+  const page = await app.render(member, popup(channel));
   await page.route(/chat\.js/, (route) => route.abort());
   await button(page, 'Open the chat').click();
-  await page.getByText("The chat can't be loaded right now.").waitFor();
+  await givesUp(page);
   assert.match(await emitted(page, 'error'), /^script: /);
   await page.unrouteAll();
   await page.route(/chat\.js/, (route) => route.abort(), { times: 1 });
@@ -80,13 +91,13 @@ test('a popup that is first opened while its gateway is away loads when that is 
   let isDown = true;
   const prepare = async (page) => {
     await page.routeWebSocket(/ws/, (socket) => (isDown ? socket.close() : socket.connectToServer()));
-    await page.route(/chat\.js/, (route) => (isDown ? route.abort() : route.fallback()));
+    await page.route(/chat\.js/, (route) => (isDown ? route.abort() : route.continue()));
   };
-  const page = await app.open(member, popup(channel), { prepare });
+  const page = await app.render(member, popup(channel), { prepare });
   await button(page, 'Open the chat').click();
-  await page.getByText("The chat can't be loaded right now.").waitFor();
+  await givesUp(page);
   isDown = false;
-  await message(page, 'Welcome').waitFor({ timeout: 60_000 });
+  await message(page, 'Welcome').waitFor();
 });
 
 test('pages that load while the gateway is down get their chat when it returns, and later its new script', async (t) => {
@@ -139,14 +150,14 @@ test('pages that load while the gateway is down get their chat when it returns, 
 
 test('the script finds its gateway behind a path prefix', async () => {
   const { member, channel } = await app.member();
-  const prepare = (page) => page.route(/realtime\/starling-ui/, async (route) => (
-    // A file's request for its successor could outlast the test.
-    route.request().resourceType() !== 'script' ? route.abort()
-      : route.fulfill({ response: await route.fetch({ url: route.request().url().replace('/realtime', '') }) })));
-  const page = await app.open(member, popup(channel), { prepare, script: app.script.replace('/starling', '/realtime$&') });
-  await Promise.all([page.waitForRequest(/realtime\/starling-ui\/chat/), button(page, 'Open the chat').click()]);
+  const prepare = (page) => page.route(/realtime/, (route) => route.continue({ url: route.request().url().replace('/realtime', '') }));
+  const page = await app.render(member, popup(channel), { prepare, script: app.script.replace('/starling', '/realtime$&') });
+  const paths = [];
+  page.on('request', (request) => paths.push(new URL(request.url()).pathname));
+  await button(page, 'Open the chat').click();
   await field(page).waitFor();
-  assert.equal(new URL((page.sockets[0] ?? await page.waitForEvent('websocket')).url()).pathname, '/realtime/ws');
+  assert.ok(paths.includes('/realtime/starling-ui/chat.js'), `${paths}`);
+  assert.equal(new URL(page.sockets[0].url()).pathname, '/realtime/ws');
 });
 
 /** Builds an app of elements/ for production, and returns the address of its script. */

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
 import { badge, useApp } from './lib/elements-site.mjs';
-import { AUTOPLAY, listen, played, sounds } from './lib/sound.mjs';
+import { listen, played, sounds } from './lib/sound.mjs';
 import { act, button, entry, gone, joined, message, say } from './lib/ui-steps.mjs';
 
-const app = useApp({ flags: [AUTOPLAY] });
+const app = useApp();
 
 async function prepare(page) {
   await listen(page);
@@ -24,7 +24,7 @@ test("a closed popup plays the sound for its room without the chat's file, unles
   const { member, channel } = await app.member();
   const other = await app.site.room('Other', member);
   const popup = (more) => `<starling-popup token-url="/token" channel="${channel}" ${more}></starling-popup>`;
-  const [page, quiet] = [await app.open(member, popup(''), { prepare }), await app.open(member, popup('sound="false"'), { prepare })];
+  const [page, quiet] = [await app.render(member, popup(''), { prepare }), await app.render(member, popup('sound="false"'), { prepare })];
   for (const one of [page, quiet]) await badge(one, 1).waitFor();
   await app.site.say(other, 'ben', 'Elsewhere');
   await app.site.say(channel, 'ben', 'Hush');
@@ -36,10 +36,10 @@ test("a closed popup plays the sound for its room without the chat's file, unles
   assert.deepEqual([await sounds(quiet), page.files], [0, ['starling-ui.js']]);
 });
 
-test('a chat quotes, searches its room and marks it as unread, and only reports what is out of view', async () => {
+test('a chat quotes, marks its room as unread and searches it, and only reports what is out of view', async () => {
   const { member, channel } = await app.member();
   const other = await app.site.room('Other', member);
-  const page = await app.open(member, `<starling-chat token-url="/token" channel="${channel}"></starling-chat>`, { prepare });
+  const page = await app.render(member, `<starling-chat token-url="/token" channel="${channel}"></starling-chat>`, { prepare });
   await joined(page);
   await act(message(page, 'Welcome'), 'Quote');
   await say(page, 'Thanks');
@@ -49,28 +49,29 @@ test('a chat quotes, searches its room and marks it as unread, and only reports 
   await message(page, 'In view').waitFor();
   await app.site.say(other, 'ben', 'Elsewhere');
   await reported(page, 'Elsewhere');
+  await button(page, 'Settings').click();
+  await button(page, 'Mark as unread').click();
+  await page.getByText('Choose a chat').waitFor();
+  await badge(entry(page, 'Launch'), 1).waitFor();
 
+  await entry(page, 'Launch').click();
   const client = await app.site.connect(member);
   await until(() => client.search('welcome'), ({ messages }) => messages.length > 0, 'the index');
   await button(page, 'Search this room').click();
   await page.getByRole('searchbox', { name: 'Search this room' }).fill('welcome');
   await page.getByRole('dialog').getByRole('button', { name: /Welcome/ }).click();
   await gone(page.getByRole('dialog'));
-  await button(page, 'Settings').click();
-  await button(page, 'Mark as unread').click();
-  await page.getByText('Choose a chat').waitFor();
-  await badge(entry(page, 'Launch'), 1).waitFor();
 });
 
 test('a room reports a message, and <starling-reports> offers the page\'s ban, its place and the deletion', async () => {
   const { member, channel, mid } = await app.member();
   await app.site.backend.setMembership(channel, 'mo', { role: 'moderator' });
-  const queue = await app.open('mo', `<starling-reports token-url="/token" channel="${channel}"></starling-reports>`);
+  const queue = await app.render('mo', `<starling-reports token-url="/token" channel="${channel}"></starling-reports>`);
   await queue.getByText('No open reports').waitFor();
   await queue.locator('starling-reports').evaluate((element) => {
     element.onBan = (offender) => void (globalThis.banned = offender);
   });
-  const page = await app.open(member, `<starling-room token-url="/token" channel="${channel}"></starling-room>`);
+  const page = await app.render(member, `<starling-room token-url="/token" channel="${channel}"></starling-room>`);
   await joined(page);
   await act(message(page, 'Welcome'), 'Report');
   await page.keyboard.type('Too friendly');
@@ -95,7 +96,7 @@ test('a chat blocks the author of a message, and unblocks them', async () => {
   const { member, channel } = await app.member();
   await app.site.backend.addMemberships(['ben', 'cy'].map((other) => ({ channel, member: other })));
   await app.site.say(channel, 'cy', 'Rude');
-  const page = await app.open(member, `<starling-chat token-url="/token" channel="${channel}"></starling-chat>`);
+  const page = await app.render(member, `<starling-chat token-url="/token" channel="${channel}"></starling-chat>`);
   await joined(page);
   await act(message(page, 'Rude'), 'Block Cy');
   await button(page.getByRole('alertdialog'), 'Block').click();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
-import { badge, useApp } from './lib/elements-site.mjs';
+import { badge, emitted, useApp } from './lib/elements-site.mjs';
 import { PHONE } from './lib/ui-site.mjs';
 import { audit, button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
 
@@ -23,7 +23,7 @@ test('a reload returns to the open room, and a room that the chat opens stays un
   const latest = await app.site.room('Latest', member);
   await app.site.say(latest, 'ben', 'Another customer');
   const [marked, prepare] = reads();
-  const page = await app.open(member, CHAT, { prepare });
+  const page = await app.render(member, CHAT, { prepare });
   await message(page, 'Another customer').waitFor();
   await app.site.say(latest, 'ben', 'Hello?');
   await badge(entry(page, /Latest/), 2).waitFor();
@@ -58,12 +58,12 @@ test('a window without the focus marks nothing as read until it has it again', a
   const [marked, record] = reads();
   // Playwright gives each page the focus.
   const prepare = (page) => record(page).addInitScript(() => { document.hasFocus = () => Boolean(globalThis.isFocused); });
-  const page = await app.open(member, CHAT.replace('>', ` channel="${channel}">`), { prepare });
+  const page = await app.render(member, CHAT.replace('>', ` channel="${channel}">`), { prepare });
   await message(page, 'Welcome').waitFor();
   await app.site.say(channel, 'ben', 'Second');
   await badge(entry(page, /Launch/), 2).waitFor();
   assert.deepEqual(marked, []);
-  await page.evaluate('isFocused = true; dispatchEvent(new Event("focus"))');
+  await page.evaluate('globalThis.isFocused = true; dispatchEvent(new Event("focus"))');
   await until(() => marked.length, Boolean, 'a read');
 });
 
@@ -71,13 +71,14 @@ for (const isOpen of [true, false]) {
   test(`when the session ends, ${isOpen ? 'an open popup says so' : 'a closed popup shows its waiting message'}`, async () => {
     const { member, channel } = await app.member();
     const prepare = (page) => page.routeWebSocket(/ws/, (socket) => socket.close());
-    const page = await app.open(member, `<starling-popup token-url="/token" channel="${channel}"></starling-popup>`, { prepare });
+    const page = await app.render(member, `<starling-popup token-url="/token" channel="${channel}"></starling-popup>`, { prepare });
     await button(page, 'Open the chat').click();
     await (isOpen ? field(page).fill('Secret') : say(page, 'Secret').then(() => button(page, 'Close the chat').click()));
     await page.context().clearCookies();
-    await Promise.all([page.waitForResponse((answer) => answer.status() === 401), app.call(page, 'signIn')]);
+    await app.call(page, 'signIn');
+    await emitted(page, 'unread', ({ unread }) => unread === 0);
     if (!isOpen) {
-      await page.getByRole('status').getByText('Not sent yet').waitFor();
+      await page.getByRole('status').filter({ hasText: 'Not sent yet' }).waitFor();
       await audit(page, 'popup-waiting');
       await button(page, 'Open the chat').click();
     }

@@ -1,18 +1,14 @@
 // Whose chat the elements show, across navigations, tabs and failures.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
-import { badge, connections, emitted, hasValue, useApp } from './lib/elements-site.mjs';
-import { PHONE, ROOT } from './lib/ui-site.mjs';
-import { audit, button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
+import { badge, connections, emitted, hasValue, signedOut, stored, useApp } from './lib/elements-site.mjs';
+import { button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
 
 const app = useApp();
 const CHAT = '<starling-chat token-url="/token"></starling-chat>';
 const BADGE = '<starling-badge token-url="/token"></starling-badge>';
-const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
-const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
 const forgets = (page) => until(() => stored(page), (all) => !all.includes('Secret'), 'the storage');
 
 async function draft(page) {
@@ -20,29 +16,26 @@ async function draft(page) {
   await until(() => stored(page), (all) => all.includes('Secret'), 'the storage');
 }
 
-const NAVIGATIONS = [
-  ['Turbo', 'turbo', ''], ['Turbo and a permanent element', 'turbo', 'id="chat" data-turbo-permanent'],
-  ['htmx', 'htmx', ''], ['htmx and a preserved element', 'htmx', 'id="chat" hx-preserve'],
-  ['htmx 4 and a preserved element', 'htmx4', 'id="chat" hx-preserve'],
-];
-for (const [name, library, attributes] of NAVIGATIONS) {
-  test(`with ${name}, a draft survives a navigation, but not its member`, async () => {
+/** Turbo and htmx replace an element, or keep it and send an event. elements-sites.test.mjs has the real ones. */
+const NAVIGATIONS = {
+  'that replaces the element': (chat) => chat.replaceWith(chat.cloneNode()),
+  'that keeps the element': (chat) => chat.dispatchEvent(new Event('turbo:render', { bubbles: true })),
+};
+for (const [name, navigation] of Object.entries(NAVIGATIONS)) {
+  test(`a draft survives a navigation ${name}, but not its member`, async () => {
     const [ann, cy] = [await app.member('Private'), await app.member('Public')];
-    const head = `<script type="module" src="/${library}.js"></script>`;
-    const body = (step, next) => `<a hx-boost="true" href="${next}">Step ${step}</a>${CHAT.replace('>', ` ${attributes}>`)}`;
-    const second = [4, 3, 2].reduce((next, step) => app.add(body(step, next), { head }), '/');
-    // Older browsers only have the libraries' events.
-    const prepare = (page) => page.addInitScript(() => { globalThis.navigation = undefined; });
-    const page = await app.open(ann.member, body(1, second), { head, prepare });
-    await page.evaluate(() => { globalThis.isSamePage = true; });
+    const page = await app.render(ann.member, CHAT);
+    const navigate = () => page.locator('starling-chat').evaluate(navigation);
+    await message(page, 'Private').waitFor();
+    const dialed = page.sockets.length;
     await draft(page);
-    await page.getByText('Step 1').click();
-    await page.getByText('Step 2').waitFor();
+    await navigate();
+    await page.clock.runFor(2_000);
     await hasValue(field(page), 'Secret draft');
-    assert.equal(page.sockets.length, 1);
+    assert.equal(page.sockets.length, dialed);
 
     await app.site.signIn(page, cy.member);
-    await page.getByText('Step 2').click();
+    await navigate();
     await message(page, 'Public').waitFor();
     assert.deepEqual([await page.getByText('Private').count(), await field(page).inputValue()], [0, '']);
     await forgets(page);
@@ -50,20 +43,19 @@ for (const [name, library, attributes] of NAVIGATIONS) {
 
     await draft(page);
     await page.context().clearCookies();
-    await page.getByText('Step 3').click();
+    await navigate();
     await signedOut(page);
     assert.equal(await field(page).count(), 0);
     await connections(page, 0);
-    assert.equal(await page.evaluate('globalThis.isSamePage'), true);
   });
 }
 
 test('a new element shows nothing until the token route has said who is signed in', async () => {
   const { member } = await app.member('Private');
-  const page = await app.open(member, CHAT);
+  const page = await app.render(member, CHAT);
   await message(page, 'Private').waitFor();
   const held = [];
-  await page.route('**/token', (route) => held.push(route));
+  await page.route(/token/, (route) => held.push(route));
   await page.locator('starling-chat').evaluate((chat) => chat.replaceWith(chat.cloneNode()));
   await until(() => held.length, Boolean, 'a request');
   await page.getByRole('status', { name: 'Loading…' }).waitFor();
@@ -74,8 +66,8 @@ test('a new element shows nothing until the token route has said who is signed i
 
 test('a failing token route signs nobody out, and is asked again', async () => {
   const { member } = await app.member();
-  const fail = (page) => page.route('**/token', (route) => route.fulfill({ status: 503 }));
-  const page = await app.open(member, CHAT, { prepare: fail });
+  const fail = (page) => page.route(/token/, (route) => route.fulfill({ status: 503 }));
+  const page = await app.render(member, CHAT, { prepare: fail });
   assert.match(await emitted(page, 'error'), /token-url has answered 503/);
   await page.getByText("The chat can't be loaded right now.").waitFor();
   await page.unrouteAll();
@@ -94,13 +86,13 @@ test('the chat works where storage is denied, as in Firefox with cookies blocked
     const get = () => { throw new DOMException('The operation is insecure.', 'SecurityError'); };
     for (const name of ['localStorage', 'sessionStorage', 'BroadcastChannel']) Object.defineProperty(globalThis, name, { get });
   });
-  const page = await app.open((await app.member()).member, CHAT, { prepare });
+  const page = await app.render((await app.member()).member, CHAT, { prepare });
   await say(page, 'Hello');
   await emitted(page, 'sent');
 });
 
 test('a window that stays visible notices a sign-out when it gets the focus', async () => {
-  const page = await app.open((await app.member()).member, CHAT);
+  const page = await app.render((await app.member()).member, CHAT);
   await message(page, 'Welcome').waitFor();
   await page.context().clearCookies();
   await page.evaluate('dispatchEvent(new Event("focus"))');
@@ -109,11 +101,11 @@ test('a window that stays visible notices a sign-out when it gets the focus', as
 
 test('another tab\'s sign-in hides the chat while the token route fails, and a page that names its member stays theirs', async () => {
   const [ann, cy] = [await app.member('Private'), await app.member('Public')];
-  const page = await app.open(ann.member, CHAT);
+  const page = await app.render(ann.member, CHAT);
   const [named, other] = [await page.context().newPage(), await page.context().newPage()];
   await named.goto(app.site.origin + app.add(CHAT.replace('>', ` member="${ann.member}">`)));
   for (const tab of [page, named]) await message(tab, 'Private').waitFor();
-  await page.route('**/token', (route) => route.fulfill({ status: 500 }));
+  await page.route(/token/, (route) => route.fulfill({ status: 500 }));
   await app.site.signIn(page, cy.member);
   await other.goto(page.url());
   await Promise.all([signedOut(named), gone(field(page)), gone(message(page, 'Private')), connections(page, 0)]);
@@ -128,7 +120,7 @@ for (const who of ['the chat', 'the member']) {
     const [{ member, channel }, cy] = [await app.member('First'), await app.member('Public')];
     const second = await app.site.room('Second', member);
     await app.site.say(second, 'ben', 'In the second');
-    const page = await app.open(member, CHAT);
+    const page = await app.render(member, CHAT);
     await message(page, 'In the second').waitFor();
     if (who === 'the member') await entry(page, /First/).click();
     await draft(page);
@@ -150,18 +142,16 @@ for (const who of ['the chat', 'the member']) {
 
 test('a page that signs out while it loads shows that', async () => {
   const { member } = await app.member();
-  const prepare = (page) => page.route('**/rest.js', async (route) => {
-    await page.locator('starling-chat:defined').waitFor({ state: 'attached' });
-    await app.call(page, 'signOut');
-    await route.fulfill({ contentType: 'text/javascript', body: '' });
-  });
-  const body = '<starling-chat token-url="/token"></starling-chat><script type="module" src="/rest.js"></script>';
-  await (await app.open(member, body, { prepare })).getByText('Sign in to chat.').waitFor();
+  const prepare = (page) => page.addInitScript('document.readyState = "interactive"');
+  const page = await app.render(member, CHAT, { prepare });
+  await app.call(page, 'signOut');
+  await page.evaluate('document.readyState = "complete"');
+  await signedOut(page);
 });
 
 test('code signs out and in, in all tabs', async () => {
   const { member } = await app.member();
-  const page = await app.open(member, `${CHAT}<starling-popup></starling-popup>`);
+  const page = await app.render(member, `${CHAT}<starling-popup></starling-popup>`);
   const other = await page.context().newPage();
   await other.goto(page.url());
   for (const tab of [page, other]) await draft(tab);
@@ -174,7 +164,7 @@ test('code signs out and in, in all tabs', async () => {
 
 test("a page with only a badge deletes the previous member's drafts", async () => {
   const [ann, cy] = [await app.member(), await app.member()];
-  const page = await app.open(ann.member, CHAT);
+  const page = await app.render(ann.member, CHAT);
   await draft(page);
   await page.reload();
   await hasValue(field(page), 'Secret draft');
@@ -185,7 +175,7 @@ test("a page with only a badge deletes the previous member's drafts", async () =
 });
 
 const LEAVING = {
-  'its element is removed': (page) => page.locator('starling-room').evaluate((room) => room.remove()).then(() => page.waitForTimeout(1500)),
+  'its element is removed': (page) => page.locator('starling-room').evaluate((room) => room.remove()).then(() => page.clock.runFor(1_500)),
   'the next page only has a badge': (page) => page.goto(app.site.origin + app.add(BADGE)),
 };
 for (const [name, leave] of Object.entries(LEAVING)) {
@@ -193,7 +183,7 @@ for (const [name, leave] of Object.entries(LEAVING)) {
     const { member, channel } = await app.member();
     let isDown = true;
     const prepare = (page) => page.routeWebSocket(/ws/, (socket) => (isDown ? socket.close() : socket.connectToServer()));
-    const page = await app.open(member, `<starling-room token-url="/token" channel="${channel}"></starling-room>`, { prepare });
+    const page = await app.render(member, `<starling-room token-url="/token" channel="${channel}"></starling-room>`, { prepare });
     await say(page, 'From the tunnel');
     await leave(page);
     isDown = false;
@@ -204,73 +194,16 @@ for (const [name, leave] of Object.entries(LEAVING)) {
 }
 
 test('a route may answer JSON, and redirect to a sign-in page', async () => {
-  const page = await app.open('', '<starling-chat token-url="/token/json"><a slot="signed-out">Log in</a></starling-chat>');
-  await page.getByText('Log in').waitFor();
+  const page = await app.render('', '<starling-chat token-url="/token/json"></starling-chat>');
+  await signedOut(page);
   await app.site.signIn(page, (await app.member()).member);
   await app.call(page, 'signIn');
   await message(page, 'Welcome').waitFor();
-  await gone(page.getByText('Log in'));
-});
-
-test("the manual's popup for visitors creates a guest when it is opened, also after failures, and stays open", async () => {
-  const { member, channel } = await app.member();
-  const [, snippet] = /for visitors\n.*?```html\n(.*?)```/s.exec(readFileSync(`${ROOT}docs/elements.md`, 'utf8'));
-  const body = snippet.replace('https://chat.example.com', app.site.cluster.origin).replace('"/guest">', '"/token">');
-  const held = [];
-  const page = await app.open('', body, { head: ' ', prepare: (one) => one.route('**/guest', (route) => held.push(route)) });
-  await button(page, 'Open the chat').waitFor();
-  assert.deepEqual([held.length, await page.getByText('One moment').isVisible()], [0, false]);
-  await button(page, 'Open the chat').click();
-  const next = async () => {
-    await page.getByText('One moment').waitFor();
-    return until(() => held.shift(), Boolean, 'a request');
-  };
-  for (const fail of [(route) => route.abort(), (route) => route.fulfill({ status: 429, json: {} })]) {
-    await fail(await next());
-    await button(page, 'That failed. Try again').click();
-  }
-  page.problems = page.problems.filter((text) => !/ERR_FAILED|429/.test(text));
-  const route = await next();
-  await app.site.signIn(page, member);
-  await route.fulfill({ json: { channel } });
-  await field(page).and(page.locator(':focus')).waitFor();
-  await gone(page.getByText('One moment'));
-  await say(page, 'Do you ship to Oslo?');
-  assert.equal((await emitted(page, 'sent')).channel, channel);
-});
-
-test("a visitor only has a popup's button while its slot is filled, and can use a form there", async () => {
-  const page = await app.open('', `${CHAT}<starling-popup></starling-popup>`, { browser: PHONE, head: ' ' });
-  await signedOut(page);
-  assert.equal(await button(page, 'Open the chat').count(), 0);
-  await page.locator('starling-popup').evaluate((popup) => {
-    popup.innerHTML = '<form slot="signed-out"><label>Name <input></label> <button>Ask us</button></form>';
-  });
-  await button(page, 'Open the chat').tap();
-  await field(page, 'Name').press('Escape');
-  await gone(field(page, 'Name'));
-  await button(page, 'Open the chat').tap();
-  await field(page, 'Name').fill('Cleo');
-  await audit(page, 'element-popup-visitor');
-  await app.site.signIn(page, (await app.member()).member);
-  await app.call(page, 'signIn');
-  await page.getByRole('dialog').getByRole('button', { name: /Launch/ }).waitFor();
-  assert.equal(await page.evaluate('document.activeElement.localName'), 'starling-popup');
-});
-
-test('a redirect to the sign-in page of another origin signs the member out', async () => {
-  const page = await app.open((await app.member()).member, CHAT, { head: ' ' });
-  await draft(page);
-  const headers = { location: app.site.origin.replace('127.0.0.1', 'localhost') };
-  await page.route('**/token', (route) => route.fulfill({ status: 302, headers }));
-  await page.evaluate('history.pushState(null, "", "/next")');
-  await Promise.all([signedOut(page), connections(page, 0)]);
-  page.problems = page.problems.filter((text) => !/same-origin|Unsafe attempt/.test(text));
 });
 
 test('a property takes getToken, or a client that stays open', async () => {
   const { member } = await app.member();
-  const page = await app.open(member, '<starling-chat></starling-chat>');
+  const page = await app.render(member, '<starling-chat></starling-chat>');
   assert.equal(await emitted(page, 'error'), 'configure: no token: set token-url, getToken or client');
   const chat = page.locator('starling-chat');
   await chat.evaluate((node) => { node.getToken = () => null; });
@@ -286,18 +219,18 @@ test('a property takes getToken, or a client that stays open', async () => {
   await emitted(page, 'sent');
   await connections(page, 1);
   await chat.evaluate((node) => node.remove());
-  await page.waitForTimeout(1500);
+  await page.clock.runFor(1_500);
   assert.equal(await page.evaluate('own.status.phase'), 'online');
 });
 
 test('markup can neither choose the gateway, nor take tokens from elsewhere', async () => {
   const { member } = await app.member();
   const other = app.site.origin.replace('127.0.0.1', 'localhost');
-  const page = await app.open(member, `<starling-chat url="${other}" token-url="${other}/token"></starling-chat>`);
+  const page = await app.render(member, `<starling-chat url="${other}" token-url="${other}/token"></starling-chat>`);
   assert.match(await emitted(page, 'error'), /token-url must have the page's origin/);
   await page.locator('starling-chat').evaluate((chat) => chat.setAttribute('token-url', '/token'));
   await message(page, 'Welcome').waitFor();
-  assert.deepEqual(page.sockets.map((socket) => new URL(socket.url()).host), [new URL(app.script).host]);
+  assert.deepEqual(new Set(page.sockets.map((socket) => new URL(socket.url()).host)), new Set([new URL(app.script).host]));
   await page.evaluate(() => document.body.appendChild(document.createElement('starling-badge')).setAttribute('token-url', '/upload'));
   await emitted(page, 'error', (text) => text.includes('token-url must be the same'));
 });

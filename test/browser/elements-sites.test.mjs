@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { build } from 'esbuild';
 import { OUT, until } from './lib/browser.mjs';
-import { hasValue, useApp } from './lib/elements-site.mjs';
+import { emitted, hasValue, signedOut, useApp } from './lib/elements-site.mjs';
 import { ROOT } from './lib/ui-site.mjs';
 import { button, drop, entry, field, gone, joined, message } from './lib/ui-steps.mjs';
 
@@ -16,7 +16,19 @@ const modal = (body) => `<button data-bs-toggle="modal" data-bs-target="#modal">
   <button data-bs-dismiss="modal">Done</button>${body}</div></div></div>`;
 const unread = async (member, channel) => (await app.site.backend.unread(member, [channel])).unread[channel] ?? 0;
 const isRead = (member, channel) => until(() => unread(member, channel), (count) => count === 0, 'the unread messages');
-const isFocused = (locator) => locator.evaluate((node) => node.matches(':focus'));
+/** Returns the name of the element with the focus. It costs less than a locator, and tests ask after each key. */
+const focusedName = (page) => page.evaluate(() => {
+  const element = document.activeElement.shadowRoot?.activeElement ?? document.activeElement;
+  return element.ariaLabel ?? element.textContent;
+});
+
+async function pressUntil(page, key, name) {
+  for (let presses = 0; await focusedName(page) !== name; presses++) {
+    assert.ok(presses < 100, `${key} does not reach ${name}`);
+    await page.keyboard.press(key);
+  }
+}
+
 const isOnTop = (locator) => locator.evaluate((node) => {
   const { x, y, width, height } = node.getBoundingClientRect();
   return node.contains(node.getRootNode().elementFromPoint(x + width / 2, y + height / 2));
@@ -80,9 +92,7 @@ for (const [name, make] of Object.entries(DIALOGS)) {
     await joined(page);
     await button(page, 'Done').focus();
     for (const key of ['Tab', 'Shift+Tab']) {
-      for (const stop of [field(page), button(page, 'Done')]) {
-        await until(() => page.keyboard.press(key).then(() => isFocused(stop)), Boolean, `${key} to ${stop}`);
-      }
+      for (const stop of ['Message', 'Done']) await pressUntil(page, key, stop);
     }
     await isRead(member, channel);
     await field(page).press('Escape');
@@ -90,8 +100,12 @@ for (const [name, make] of Object.entries(DIALOGS)) {
   });
 }
 
-test("the page's shortcuts leave those for editing to the composer, and keep the others", async () => {
-  const page = await app.open((await app.member()).member, CHAT);
+test("typing and dropped files reach neither the page's listeners nor its form, but its shortcuts still work", async () => {
+  const page = await app.open((await app.member()).member, `<form action="/elsewhere">${CHAT}</form>`);
+  await page.evaluate(() => addEventListener('keydown', (event) => event.key === '/' && event.preventDefault()));
+  await field(page).pressSequentially('and/or\n');
+  assert.equal((await emitted(page, 'sent')).payload.text, 'and/or');
+
   await page.evaluate(() => document.addEventListener('keydown', (event) => {
     if (!event.ctrlKey || /^(Control|Shift)$/.test(event.key) || event.target.matches('input, textarea')) return;
     event.preventDefault();
@@ -105,11 +119,7 @@ test("the page's shortcuts leave those for editing to the composer, and keep the
   for (const key of ['Control+Shift+Z', 'Control+ArrowLeft', 'Control+k']) await page.keyboard.press(key);
   await field(page).dispatchEvent('keydown', { key: 'я', code: 'KeyZ', ctrlKey: true });
   assert.deepEqual(await page.evaluate('taken'), ['KeyK']);
-});
 
-test('a file that is dropped on the chat does not reach the page', async () => {
-  const page = await app.open((await app.member()).member, CHAT);
-  await button(page, 'Attach files').waitFor();
   await page.evaluate(() => {
     for (const type of ['dragenter', 'dragover', 'drop']) {
       document.addEventListener(type, (event) => {
@@ -118,6 +128,7 @@ test('a file that is dropped on the chat does not reach the page', async () => {
       });
     }
   });
+  await button(page, 'Attach files').waitFor();
   for (const target of [entry(page, 'Launch'), page.getByRole('log'), page.locator('h1')]) {
     await drop(target, `${ROOT}docs/images/ui-room.png`);
   }
@@ -125,12 +136,24 @@ test('a file that is dropped on the chat does not reach the page', async () => {
   assert.deepEqual(await page.evaluate('[...seen]'), ['dragenter h1', 'dragover h1', 'drop h1']);
 });
 
-test('configure and signOut apply if the script is loaded under two addresses', async () => {
-  const page = await app.open((await app.member()).member, CHAT, { script: `${app.script}?ver=6.8` });
-  await joined(page);
-  await page.evaluate(async (script) => (await import(script)).configure({ labels: { send: 'Post' } }), app.script);
-  await button(page, 'Post').waitFor();
-  assert.equal(page.sockets.length, 1);
-  await app.call(page, 'signOut');
-  await page.getByText('Sign in to chat.').waitFor();
-});
+// elements-sign-in.test.mjs has the rest of what happens after a navigation.
+for (const [library, attribute] of [['turbo', 'data-turbo-permanent'], ['htmx', 'hx-preserve'], ['htmx4', 'hx-preserve']]) {
+  test(`an element that ${library} keeps during a navigation notices that the session has ended`, async () => {
+    const head = `<script type="module" src="/${library}.js"></script>`;
+    const body = (step, next) => `<a hx-boost="true" href="${next}">Step ${step}</a>${CHAT.replace('>', ` id="chat" ${attribute}>`)}`;
+    const second = [3, 2].reduce((next, step) => app.add(body(step, next), { head }), '/');
+    // Older browsers only have the libraries' events.
+    const prepare = (page) => page.addInitScript(() => { globalThis.navigation = undefined; });
+    const page = await app.open((await app.member()).member, body(1, second), { head, prepare });
+    await joined(page);
+    const dialed = page.sockets.length;
+    await page.locator('textarea').fill('Half a thought');
+    await page.getByText('Step 1').click();
+    await page.getByText('Step 2').waitFor();
+    await hasValue(page.locator('textarea'), 'Half a thought');
+    await page.context().clearCookies();
+    await page.getByText('Step 2').click();
+    await signedOut(page);
+    assert.equal(page.sockets.length, dialed);
+  });
+}

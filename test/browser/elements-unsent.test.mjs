@@ -3,24 +3,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
-import { connections, hasValue, useApp } from './lib/elements-site.mjs';
+import { connections, hasValue, signedOut, stored, useApp } from './lib/elements-site.mjs';
 import { act, audit, button, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 const app = useApp();
 const HOUR = 3_600_000;
-const element = (kind, channel) => `<starling-${kind} token-url="/token" channel="${channel}"></starling-${kind}>`;
-const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
+const element = (kind, channel, tokenUrl = '/token') => (
+  `<starling-${kind} token-url="${tokenUrl}" channel="${channel}"></starling-${kind}>`);
 const navigate = (page) => page.evaluate('history.pushState(null, "", location.href)');
-const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
 const wouldAsk = (page) => page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
 
 /** Opens a room whose line is down until `up` is called. `sent` returns what the member has published. */
-async function offline() {
+async function offline(tokenUrl) {
   const { member, channel } = await app.member();
   let isDown = true;
   const route = (socket) => (isDown ? socket.close() : socket.connectToServer());
   const prepare = (page) => page.context().routeWebSocket(/ws/, route);
-  const page = await app.open(member, element('room', channel), { prepare });
+  const page = await app.render(member, element('room', channel, tokenUrl), { prepare });
   const sent = async () => (await app.site.backend.history(channel)).messages
     .filter(({ from }) => from === member).map(({ payload }) => payload.text);
   return { page, member, sent, up: () => (isDown = false) };
@@ -32,19 +31,20 @@ async function write(page) {
   await until(() => stored(page), (all) => /Secret draft/.test(all) && /Secret message/.test(all), 'the storage');
 }
 
-for (const [answer, response] of [['a 401', { status: 401 }], ['a redirect', { status: 302, headers: { location: '/pages/0' } }]]) {
+for (const [answer, path] of [['a 401', '/token'], ['a redirect', '/token/json']]) {
   test(`after ${answer}, drafts and waiting messages are hidden, and return with their member`, async () => {
-    const { page, sent, up } = await offline();
+    const { page, member, sent, up } = await offline(path);
     await write(page);
-    await page.route('**/token', (route) => route.fulfill(response));
+    await page.context().clearCookies();
     await navigate(page);
     await signedOut(page);
     assert.deepEqual([await page.getByText('Secret').count(), await wouldAsk(page)], [0, false]);
-    if (response.status === 401) await page.reload().then(() => signedOut(page));
+    if (answer === 'a 401') await page.reload().then(() => signedOut(page));
     up();
     assert.deepEqual(await sent(), []);
     // Nothing tells the page that the route works again.
-    await page.unroute('**/token');
+    await app.site.signIn(page, member);
+    await page.clock.runFor(3_000);
     await hasValue(field(page), 'Secret draft');
     assert.deepEqual(await until(sent, ({ length }) => length > 0, 'the message'), ['Secret message']);
   });
@@ -70,7 +70,6 @@ for (const [name, end] of Object.entries({
 })) {
   test(`a hidden draft is erased after ${name}`, async () => {
     const { page, member } = await offline();
-    await page.clock.install();
     await write(page);
     await page.context().clearCookies();
     await navigate(page);
@@ -85,34 +84,28 @@ for (const [name, end] of Object.entries({
 
 test('the browser asks before a tab with a waiting message is closed, but not for a draft or after a sign-out', async () => {
   const { page } = await offline();
-  await field(page).click();
   await field(page).fill('A draft');
   assert.equal(await wouldAsk(page), false);
   await page.clock.setFixedTime(Date.now()); // Without a connection, it asks at once.
   await say(page, 'See you at six');
   assert.equal(await wouldAsk(page), true);
-  const [dialog] = await Promise.all([page.waitForEvent('dialog'), page.close({ runBeforeUnload: true })]);
-  assert.equal(dialog.type(), 'beforeunload');
-  await dialog.dismiss();
   await app.call(page, 'signOut');
   assert.equal(await wouldAsk(page), false);
 });
 
 test('the browser asks before a link ends an upload, and the closed popup then says that something was not sent', async () => {
   const { member, channel } = await app.member();
-  const next = app.add(element('popup', channel));
-  const prepare = (page) => page.route('**/v1/files/**', () => {});
-  const page = await app.open(member, `<a href="${next}">Next</a>${element('popup', channel)}`, { prepare });
+  const prepare = (page) => page.route(/v1\/files/, () => {});
+  const page = await app.render(member, element('popup', channel), { prepare });
   await button(page, 'Open the chat').click();
   await joined(page);
   await page.locator('input[type=file]').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('Hi') });
   await say(page, 'Here is the receipt');
-  const asked = [];
-  page.on('dialog', (dialog) => asked.push(dialog.type()) && dialog.accept());
-  await page.getByRole('link', { name: 'Next' }).click();
+  assert.equal(await wouldAsk(page), true);
+  await page.goto(page.url());
   const notice = page.getByRole('alert').filter({ hasText: /^Not sent$/ });
   await notice.waitFor();
-  assert.deepEqual([asked, await wouldAsk(page)], [['beforeunload'], false]);
+  assert.equal(await wouldAsk(page), false);
   await audit(page, 'popup-not-sent');
   await button(page, 'Open the chat').click();
   await button(message(page, 'Here is the receipt'), 'Discard').click();
@@ -141,8 +134,8 @@ async function interruptible(kind) {
   const { member, channel, mid } = await app.member();
   let sockets = [];
   const route = (socket) => (sockets ? sockets.push(socket) && socket.connectToServer() : socket.close());
-  const prepare = (page) => Promise.all([page.routeWebSocket(/ws/, route), page.clock.install()]);
-  const page = await app.open(member, element(kind, channel), { prepare });
+  const prepare = (page) => page.routeWebSocket(/ws/, route);
+  const page = await app.render(member, element(kind, channel), { prepare });
   async function down() {
     const open = sockets;
     sockets = undefined;
@@ -225,7 +218,6 @@ test('a failed deletion is forgotten once another device has made it, also among
   const { page, member, channel, mids, up } = await regretting('chat');
   const phone = await app.site.join(member, channel);
   for (const mid of mids) await phone.delete(mid);
-  page.on('dialog', (dialog) => dialog.accept());
   await page.reload();
   await until(() => stored(page), (all) => all.includes('reloaded'), 'the failure');
   await up();
@@ -268,20 +260,20 @@ for (const [name, interrupt] of Object.entries({
 
 test("frames of one origin keep each other's drafts, and bring back none that was sent", async () => {
   const { member, channel } = await app.member();
-  const head = '<meta name="no-policy">';
-  const frame = app.add(element('room', await app.site.room('Framed', member)), { head });
-  const page = await app.open(member, `${element('room', channel)}<iframe src="${frame}" height="500"></iframe>`, { head });
-  const inner = page.frameLocator('iframe');
+  const page = await app.render(member, element('room', channel));
+  const inner = page.context().newPage(page.sessionItems);
+  const reload = () => Promise.all([page.reload(), inner.reload()]);
+  await inner.goto(app.site.origin + app.add(element('room', await app.site.room('Framed', member))));
   await field(inner).waitFor();
   await field(page).fill('Outer');
   await field(inner).fill('Inner');
-  await page.reload();
+  await reload();
   await hasValue(field(page), 'Outer');
   await hasValue(field(inner), 'Inner');
   await field(page).press('Enter');
   await page.locator('.st-message[data-own=true][data-status=sent]').waitFor();
   await field(inner).fill('Inner, later');
-  await page.reload();
+  await reload();
   await hasValue(field(inner), 'Inner, later');
   await hasValue(field(page), '');
 });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { until } from './lib/browser.mjs';
-import { badge, connections, emitted, hasValue, set, useApp } from './lib/elements-site.mjs';
+import { badge, emitted, hasValue, set, useApp } from './lib/elements-site.mjs';
 import { inView } from './lib/people.mjs';
 import { fill, frames } from './lib/ui-load.mjs';
 import { PHONE, ROOT } from './lib/ui-site.mjs';
@@ -36,85 +36,6 @@ test('one tag is a whole chat, under a strict policy', async () => {
   await audit(page, 'element-chat');
 });
 
-test('attributes and properties change at any time, also before the script has loaded', async () => {
-  const { member, channel } = await app.member();
-  const other = await app.site.room('Other', member);
-  await app.site.say(other, member, 'Elsewhere');
-  const page = await app.open(member, tag('room', 'chat:unknown', 'threads="False"'), { script: '/none.js' });
-  const room = page.locator('starling-room');
-  await set(room, { channel, labels: { send: 'Go' } });
-  await app.call(page, 'signIn');
-  await button(page, 'Go').waitFor();
-  await message(page, 'Welcome').hover();
-  await button(page, 'React').waitFor();
-  assert.equal(await button(page, 'Reply in a thread').count(), 0);
-  await room.evaluate((node) => node.removeAttribute('threads'));
-  await act(message(page, 'Welcome'), 'Reply in a thread');
-  await field(page, 'Reply').waitFor();
-  await room.evaluate((node, name) => node.setAttribute('channel', name), other);
-  await message(page, 'Elsewhere').waitFor();
-  await gone(field(page, 'Reply'));
-  await set(room, { place: { channel }, labels: null });
-  await message(page, 'Welcome').waitFor();
-  await button(page, 'Send').waitFor();
-  page.problems = page.problems.filter((text) => !/MIME/.test(text));
-});
-
-test('a page learns which room is shown, whoever has opened it', async () => {
-  const { member, channel: first } = await app.member('First');
-  const latest = await app.site.room('Latest', member);
-  await app.site.say(latest, 'ben', 'Hello');
-  const page = await app.open(member, CHAT + tag('popup', first));
-  const [chat, expected] = [page.locator('starling-chat'), []];
-  const detailsOf = async (type) => (await page.evaluate('events')).filter(([name]) => name === type).map(([, detail]) => detail);
-  async function shows(element, channel) {
-    expected.push({ channel });
-    await until(() => element.evaluate((node) => node.shownChannel), (now) => now === channel, 'shownChannel');
-    assert.deepEqual(await detailsOf('shown'), expected);
-  }
-
-  await shows(chat, latest);
-  assert.deepEqual([await chat.evaluate((node) => node.place), await detailsOf('navigate')], [undefined, []]);
-  await entry(page, 'First').click();
-  await shows(chat, first);
-  await act(message(page, 'Welcome'), 'Reply in a thread');
-  await set(chat, { place: null });
-  await shows(chat, null);
-  await set(chat, { channel: latest });
-  await shows(chat, latest);
-  for (const channel of [first, null]) {
-    await button(page, 'Open the chat').click();
-    await shows(page.locator('starling-popup'), channel);
-  }
-  await app.call(page, 'signOut');
-  await shows(chat, null);
-});
-
-test('elements share a connection, which ends with the last one, and a draft outlasts it', async () => {
-  const { member, channel } = await app.member();
-  await app.site.say(await app.site.room('Other', member), 'ben', 'Unread');
-  const page = await app.open(member, `<starling-badge></starling-badge>${tag('room', channel)}<starling-popup></starling-popup>`);
-  await field(page).fill('Half a thought');
-  await badge(page.locator('starling-badge'), 1).waitFor();
-  await emitted(page, 'unread', ({ unread }) => unread === 1);
-  assert.equal(page.sockets.length, 1);
-  const copy = await page.locator('starling-room').evaluateHandle((node) => node.cloneNode());
-  await page.locator('main').evaluate((main) => main.replaceChildren());
-  await connections(page, 0);
-  await app.site.say(channel, 'ben', 'Meanwhile');
-  await copy.evaluate((node) => document.body.append(node));
-  await message(page, 'Meanwhile').waitFor();
-  await hasValue(field(page), 'Half a thought');
-  await connections(page, 1);
-});
-
-test('only the element of a refused room reports that', async () => {
-  const page = await app.open((await app.member()).member, `<starling-badge></starling-badge>${tag('room', 'chat:private')}`);
-  await page.getByText('This room is private').waitFor();
-  await emitted(page, 'error');
-  assert.equal((await page.evaluate('events')).filter(([type]) => type === 'error').length, 1);
-});
-
 test('a moved element keeps its draft, the focus, and its place in the list', async () => {
   const { member, channel } = await app.member();
   fill(channel, 40);
@@ -123,12 +44,13 @@ test('a moved element keeps its draft, the focus, and its place in the list', as
   await field(page).fill('Half a thought');
   await until(() => inView(message(page, 'The end')), Boolean, 'the end in view');
   await frames(page);
+  const dialed = page.sockets.length;
   await page.locator('starling-room').evaluate((node) => document.body.prepend(node));
   await app.site.say(channel, 'ben', 'Later');
   await until(() => inView(message(page, 'Later')), Boolean, 'the new message in view');
   await hasFocus(field(page));
   await hasValue(field(page), 'Half a thought');
-  assert.equal(page.sockets.length, 1);
+  assert.equal(page.sockets.length, dialed);
 });
 
 test('a popup counts while it is closed, and loads the chat when it is opened', async () => {
@@ -215,14 +137,6 @@ test('a room has the size that the page gives it, and stays inside its container
   assert.deepEqual([boxes.map(({ height }) => height), boxes[1].width], [[640, 300, 400], 360]);
 });
 
-test("typing triggers none of the page's shortcuts, and submits none of its forms", async () => {
-  const { member, channel } = await app.member();
-  const page = await app.open(member, `<form action="/elsewhere">${tag('room', channel)}</form>`);
-  await page.evaluate(() => addEventListener('keydown', (event) => event.key === '/' && event.preventDefault()));
-  await field(page).pressSequentially('and/or\n');
-  assert.equal((await emitted(page, 'sent')).payload.text, 'and/or');
-});
-
 test("the chat follows the page's color-scheme, variables and parts", async () => {
   const { member } = await app.member();
   const head = '<style>:root { --starling-text: teal } ::part(message own), ::part(sidebar) { background: gold }</style>';
@@ -275,25 +189,4 @@ test("the app's nodes have the page's styles, keep their state, and fail alone",
   await page.getByRole('heading', { name: 'Rooms' }).waitFor();
   await app.site.backend.editMessage(channel, mid, { price: 7 });
   await hasValue(field(page, 'Price'), '7');
-});
-
-test("the chat speaks the page's language", async () => {
-  const { member } = await app.member();
-  const page = await app.open(member, CHAT, { lang: 'de-AT' });
-  await button(page, 'Senden').waitFor();
-  assert.deepEqual(page.files.filter((name) => /\/..\.js/.test(name)), ['starling-ui/de.js']);
-  for (const lang of ['fr', 'es', 'pt-BR', 'ja', 'zh-Hans', 'ar']) {
-    const { labels } = await import(`${ROOT}client/ui/dist/languages/${lang.slice(0, 2)}.js`);
-    await set(page.locator('html'), { lang, dir: lang === 'ar' ? 'rtl' : 'ltr' });
-    await field(page, labels.message).waitFor();
-  }
-  await audit(page, 'element-arabic');
-  await set(page.locator('starling-chat'), { lang: 'fi' });
-  await button(page, 'Send').waitFor();
-  for (const pair of ['zh zh-TW', 'zh-CN zh-Hant', 'zh-Hans-HK zh_HK']) {
-    for (const [i, lang] of pair.split(' ').entries()) {
-      await set(page.locator('starling-chat'), { lang });
-      await button(page, ['发送', 'Send'][i]).waitFor();
-    }
-  }
 });

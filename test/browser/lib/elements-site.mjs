@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, afterEach, before } from 'node:test';
 import { signToken } from '../../../client/js/dist/esm/backend.js';
-import { OUT, newPage, until } from './browser.mjs';
+import { SimulatedBrowser } from '../elements/simulated/browser.mjs';
+import { KEEP_PAGES, OUT, launch, newPage, until } from './browser.mjs';
+import { mirror } from './dom/mirror.mjs';
 import { ROOT, Site } from './ui-site.mjs';
 
 const MODULES = `${ROOT}test/browser/elements/node_modules`;
@@ -20,14 +22,13 @@ const FILES = {
 };
 const TYPES = { css: 'text/css', js: 'text/javascript' };
 
+/** The site outlasts a file of tests by this time, so that the next file of the same process can use it. */
+const LINGER_MS = 500;
+
 /** Returns the app. Its `site` exists once the tests run. */
-export function useApp({ flags } = {}) {
-  const app = new App();
-  before(async () => {
-    app.site = await Site.start({ manifest: 'features.yaml', flags });
-    app.site.server.removeAllListeners('request').on('request', (...args) => void app.serve(...args));
-  });
-  after(() => app.site?.stop());
+export function useApp() {
+  before(() => app.start());
+  after(() => app.stopSoon());
   afterEach(async () => {
     const problems = (await app.site.clear()).filter((text) => !text.startsWith('Failed to load resource'));
     assert.deepEqual(problems, [], 'the browser reported problems');
@@ -38,6 +39,21 @@ export function useApp({ flags } = {}) {
 class App {
   #pages = [];
   #members = 0;
+  #stopTimer;
+
+  async start() {
+    clearTimeout(this.#stopTimer);
+    if (this.site) return;
+    this.site = await Site.start({ manifest: 'features.yaml', hasBrowser: false });
+    this.site.server.removeAllListeners('request').on('request', (...args) => void this.serve(...args));
+  }
+
+  stopSoon() {
+    this.#stopTimer = setTimeout(() => {
+      void this.site?.stop();
+      this.site = undefined;
+    }, LINGER_MS);
+  }
 
   get script() {
     return `${this.site.cluster.origin}/starling-ui.js`;
@@ -61,10 +77,24 @@ class App {
     return `/pages/${this.#pages.push({ html, policy: head ? '' : policy }) - 1}`;
   }
 
-  /** Shows a new page. It records its `sockets`, the `files` that it loads from the gateway, and our events. */
-  async open(member, body, { prepare, browser, ...options } = {}) {
-    const page = Object.assign(await newPage(this.site.browser, browser), { sockets: [], files: [] });
-    this.site.pages.push(page);
+  /** Shows a new page in Chromium. It records its `sockets`, the `files` that it loads from the gateway, and our events. */
+  async open(member, body, { browser, ...options } = {}) {
+    this.site.browser ??= await launch(KEEP_PAGES);
+    return this.#load(await newPage(this.site.browser, browser), member, body, options);
+  }
+
+  /**
+   * Like `open`, but the page runs in this process, and costs far less. Use it unless a test is about layout, the
+   * focus, styles, slots, other libraries or the browser's cache.
+   */
+  render(member, body, options = {}) {
+    const page = new SimulatedBrowser().newPage();
+    page.showInBrowser = () => mirror({ window: page.window, options: {} });
+    return this.#load(page, member, body, options);
+  }
+
+  async #load(page, member, body, { prepare, ...options }) {
+    this.site.pages.push(Object.assign(page, { sockets: [], files: [] }));
     page.on('websocket', (socket) => page.sockets.push(socket));
     page.on('request', (request) => {
       if (request.resourceType() === 'script') page.files.push(...request.url().match(/starling-ui.*/) ?? []);
@@ -107,6 +137,8 @@ class App {
   }
 }
 
+const app = new App();
+
 /** Waits for an event, and returns its detail. */
 export async function emitted(page, type, is = () => true) {
   const matches = ([name, detail]) => name === type && is(detail);
@@ -116,6 +148,8 @@ export async function emitted(page, type, is = () => true) {
 export const connections = (page, count) => (
   until(() => page.sockets.filter((socket) => !socket.isClosed()).length, (open) => open === count, 'connections'));
 
+export const stored = (page) => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
+export const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
 export const hasValue = (field, value) => until(() => field.inputValue(), (now) => now === value, 'the draft');
 export const badge = (within, count) => within.getByRole('img', { name: `${count} unread`, exact: true });
 export const set = (element, properties) => element.evaluate((node, all) => void Object.assign(node, all), properties);
