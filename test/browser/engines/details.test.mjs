@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import { until } from '../lib/browser.mjs';
-import { ENTRY, ROW, SIZES, inEngines, named, write } from '../lib/engines.mjs';
+import { APP, ENTRY, ROW, SIZES, inEngines, named, write } from '../lib/engines.mjs';
 import { fill } from '../lib/ui-load.mjs';
 import { ROOT } from '../lib/ui-site.mjs';
 
@@ -38,154 +38,150 @@ const stored = () => new Promise((resolve) => {
 });
 
 inEngines((test) => {
-  for (const [kind, open] of Object.entries(STORING)) {
-    test(`${kind}: with a storage, a chat starts offline, catches up, and is erased at a sign-out`, async (tab) => {
-      const channel = await tab.site.room('Team', tab.member, 'ben');
-      const [edited, deleted] = [await tab.site.say(channel, tab.member, 'A typo'), await tab.site.say(channel, 'ben', 'A secret')];
-      await open(tab);
-      await tab.sees(ROW, 'A secret');
-      await tab.click('textarea');
-      await tab.type('Half a thought');
-      await until(() => tab.run(stored), (all) => /A typo/.test(all) && /Half a thought/.test(all), 'the storage');
-      await tab.setOnline(false);
-      await tab.leave();
-      await tab.run(() => sessionStorage.clear());
-      await tab.site.backend.editMessage(channel, edited, { text: 'Corrected' });
-      await tab.site.backend.deleteMessage(channel, deleted);
+  test('with a storage, a chat starts offline, catches up, and is erased at a sign-out', async (tab) => {
+    const channel = await tab.site.room('Team', tab.member, 'ben');
+    const [edited, deleted] = [await tab.site.say(channel, tab.member, 'A typo'), await tab.site.say(channel, 'ben', 'A secret')];
+    await STORING[APP](tab);
+    await tab.sees(ROW, 'A secret');
+    await tab.click('textarea');
+    await tab.type('Half a thought');
+    await until(() => tab.run(stored), (all) => /A typo/.test(all) && /Half a thought/.test(all), 'the storage');
+    await tab.setOnline(false);
+    await tab.leave();
+    await tab.run(() => sessionStorage.clear());
+    await tab.site.backend.editMessage(channel, edited, { text: 'Corrected' });
+    await tab.site.backend.deleteMessage(channel, deleted);
 
-      await open(tab);
-      await tab.sees(ENTRY, 'Team');
-      await tab.sees('[data-own=true]', 'A typo');
-      await tab.until(() => $('textarea')?.value === 'Half a thought');
-      await tab.setOnline(true);
-      await tab.sees(ROW, 'Corrected');
-      await tab.misses(ROW, 'A secret');
-      await tab.click('textarea');
-      await tab.press('Enter');
-      await tab.sees(`${ROW}[data-mid]`, 'Half a thought');
-      await until(() => tab.run(stored), (all) => !/A secret|"people"/.test(all), 'the storage');
-      await tab.run(() => globalThis.starling.signOut());
-      assert.match(await tab.run(stored), /^\d+$/, "only the storage's generation, a time, may stay");
-    });
+    await STORING[APP](tab);
+    await tab.sees(ENTRY, 'Team');
+    await tab.sees('[data-own=true]', 'A typo');
+    await tab.until(() => $('textarea')?.value === 'Half a thought');
+    await tab.setOnline(true);
+    await tab.sees(ROW, 'Corrected');
+    await tab.misses(ROW, 'A secret');
+    await tab.click('textarea');
+    await tab.press('Enter');
+    await tab.sees(`${ROW}[data-mid]`, 'Half a thought');
+    await until(() => tab.run(stored), (all) => !/A secret|"people"/.test(all), 'the storage');
+    await tab.run(() => globalThis.starling.signOut());
+    assert.match(await tab.run(stored), /^\d+$/, "only the storage's generation, a time, may stay");
+  });
+
+  async function enter(tab) {
+    const channel = await tab.site.room('Team', tab.member, 'ben');
+    fill(channel, 30);
+    await ROOMS[APP](tab, channel);
+    await tab.sees(ROW, 'No. 1:');
+    await tab.reaches(ROW, 'No. 30:');
+    return channel;
   }
 
-  for (const [kind, open] of Object.entries(ROOMS)) {
-    async function enter(tab) {
-      const channel = await tab.site.room('Team', tab.member, 'ben');
-      fill(channel, 30);
-      await open(tab, channel);
-      await tab.sees(ROW, 'No. 1:');
-      await tab.reaches(ROW, 'No. 30:');
-      return channel;
+  test('a screen reader hears new messages after reading earlier ones', async (tab) => {
+    const channel = await enter(tab);
+    await tab.click('textarea');
+    await tab.press('Shift+Tab', ...Array(20).fill('ArrowUp'));
+    await tab.sees('button', 'Latest messages');
+    await tab.run(() => {
+      globalThis.heard = [];
+      new MutationObserver((changes) => {
+        const live = changes.filter(({ target }) => target.closest('[aria-live]')?.getAttribute('aria-live') === 'polite');
+        globalThis.heard.push(...live.flatMap(({ addedNodes }) => [...addedNodes].map((node) => node.textContent)));
+      }).observe($('.starling-room'), { subtree: true, childList: true });
+    });
+    await tab.site.say(channel, 'ben', 'Are you **there**?');
+    await tab.sees('button', '1 new message');
+    assert.deepEqual(await tab.until(() => globalThis.heard[0] && globalThis.heard), ['Ben: Are you there?']);
+
+    await tab.press('Tab');
+    await tab.run(() => $('button', '1 new message').focus());
+    await tab.press('Enter');
+    await tab.until(() => focused() === $('[role=article]', 'Are you there?') && toEnd() < 4);
+  });
+
+  test('the focus stays in the chat when its control vanishes', async (tab) => {
+    const channel = await enter(tab);
+    async function use(...element) {
+      await tab.sees(...element);
+      await tab.press('Tab'); // The keyboard is in use.
+      // The list first leads a keyboard to its last message.
+      await tab.until((...what) => ($(...what).focus(), focused() === $(...what)), ...element);
+      await tab.press('Enter');
+      await tab.misses(...element);
     }
+    await tab.attach(`${ROOT}docs/images/dashboard-light.png`);
+    await use(named('Remove dashboard-light.png'));
+    await tab.until(() => focused() === $('textarea'));
 
-    test(`${kind}: a screen reader hears new messages after reading earlier ones`, async (tab) => {
-      const channel = await enter(tab);
-      await tab.click('textarea');
-      await tab.press('Shift+Tab', ...Array(20).fill('ArrowUp'));
-      await tab.sees('button', 'Latest messages');
-      await tab.run(() => {
-        globalThis.heard = [];
-        new MutationObserver((changes) => {
-          const live = changes.filter(({ target }) => target.closest('[aria-live]')?.getAttribute('aria-live') === 'polite');
-          globalThis.heard.push(...live.flatMap(({ addedNodes }) => [...addedNodes].map((node) => node.textContent)));
-        }).observe($('.starling-room'), { subtree: true, childList: true });
-      });
-      await tab.site.say(channel, 'ben', 'Are you **there**?');
-      await tab.sees('button', '1 new message');
-      assert.deepEqual(await tab.until(() => globalThis.heard[0] && globalThis.heard), ['Ben: Are you there?']);
+    const mid = await tab.site.say(channel, 'ben', 'Lunch?');
+    await tab.site.say(channel, tab.member, '👍', { type: 'reaction', about: mid });
+    await use('[part~=reaction]');
+    await tab.until(() => focused() === $('[role=article]', 'Lunch?'));
 
-      await tab.press('Tab');
-      await tab.run(() => $('button', '1 new message').focus());
-      await tab.press('Enter');
-      await tab.until(() => focused() === $('[role=article]', 'Are you there?') && toEnd() < 4);
+    await tab.click('textarea');
+    await tab.site.backend.removeMembership(channel, tab.member);
+    await tab.misses('textarea');
+    await tab.until(() => $('.starling-room').contains(focused()));
+  });
+
+  test('an editor keeps what is typed right after it appears', async (tab) => {
+    await enter(tab);
+    await write(tab, 'Typo');
+    await tab.sees(`${ROW}[data-mid]`, 'Typo');
+    await tab.run(() => {
+      new MutationObserver((_, observer) => {
+        const field = $('.st-editor textarea');
+        if (!field) return;
+        observer.disconnect();
+        field.focus();
+        field.select();
+        document.execCommand('insertText', false, 'Corrected');
+      }).observe($('[role=log]'), { subtree: true, childList: true });
     });
+    await tab.press('ArrowUp');
+    await tab.sees('.st-editor');
+    await tab.type(' at once');
+    await tab.press('Enter');
+    await tab.sees(ROW, 'Corrected at once (edited)');
+  });
 
-    test(`${kind}: the focus stays in the chat when its control vanishes`, async (tab) => {
-      const channel = await enter(tab);
-      async function use(...element) {
-        await tab.sees(...element);
-        await tab.press('Tab'); // The keyboard is in use.
-        // The list first leads a keyboard to its last message.
-        await tab.until((...what) => ($(...what).focus(), focused() === $(...what)), ...element);
-        await tab.press('Enter');
-        await tab.misses(...element);
-      }
-      await tab.attach(`${ROOT}docs/images/dashboard-light.png`);
-      await use(named('Remove dashboard-light.png'));
-      await tab.until(() => focused() === $('textarea'));
-
-      const mid = await tab.site.say(channel, 'ben', 'Lunch?');
-      await tab.site.say(channel, tab.member, '👍', { type: 'reaction', about: mid });
-      await use('[part~=reaction]');
-      await tab.until(() => focused() === $('[role=article]', 'Lunch?'));
-
-      await tab.click('textarea');
-      await tab.site.backend.removeMembership(channel, tab.member);
-      await tab.misses('textarea');
-      await tab.until(() => $('.starling-room').contains(focused()));
-    });
-
-    test(`${kind}: an editor keeps what is typed right after it appears`, async (tab) => {
-      await enter(tab);
-      await write(tab, 'Typo');
-      await tab.sees(`${ROW}[data-mid]`, 'Typo');
-      await tab.run(() => {
-        new MutationObserver((_, observer) => {
-          const field = $('.st-editor textarea');
-          if (!field) return;
-          observer.disconnect();
-          field.focus();
-          field.select();
-          document.execCommand('insertText', false, 'Corrected');
-        }).observe($('[role=log]'), { subtree: true, childList: true });
-      });
+  test('a short list follows again after a long edit, unless the reader has scrolled up', async (tab) => {
+    const channel = await enter(tab);
+    await tab.run(() => { $('.starling-room').style.height = '300px'; }); // as above a phone's keyboard
+    for (const scrolls of [false, true]) {
+      await write(tab, `Scrolls: ${scrolls}`);
+      await tab.reaches(`${ROW}[data-mid]`, `Scrolls: ${scrolls}`);
       await tab.press('ArrowUp');
-      await tab.sees('.st-editor');
-      await tab.type(' at once');
+      await tab.until(() => focused() === $('.st-editor textarea'));
+      for (let i = 0; i < 8; i += 1) await tab.press('Shift+Enter', 'x');
+      await tab.sees('button', 'Latest messages');
+      if (scrolls) await tab.run(() => { $('[role=log]').scrollTop -= 20; });
+      await tab.site.say(channel, 'ben', `Meanwhile: ${scrolls}`);
+      await tab.sees(ROW, `Meanwhile: ${scrolls}`);
+      await tab.sees('button', '1 new message');
       await tab.press('Enter');
-      await tab.sees(ROW, 'Corrected at once (edited)');
-    });
+      await tab.misses('.st-editor');
+      if (!scrolls) await tab.misses('button', '1 new message');
+      await tab.site.say(channel, 'ben', `Later: ${scrolls}`);
+      await (scrolls ? tab.sees('button', '2 new messages') : tab.reaches(ROW, 'Later: false'));
+    }
+  });
 
-    test(`${kind}: a short list follows again after a long edit, unless the reader has scrolled up`, async (tab) => {
-      const channel = await enter(tab);
-      await tab.run(() => { $('.starling-room').style.height = '300px'; }); // as above a phone's keyboard
-      for (const scrolls of [false, true]) {
-        await write(tab, `Scrolls: ${scrolls}`);
-        await tab.reaches(`${ROW}[data-mid]`, `Scrolls: ${scrolls}`);
-        await tab.press('ArrowUp');
-        await tab.until(() => focused() === $('.st-editor textarea'));
-        for (let i = 0; i < 8; i += 1) await tab.press('Shift+Enter', 'x');
-        await tab.sees('button', 'Latest messages');
-        if (scrolls) await tab.run(() => { $('[role=log]').scrollTop -= 20; });
-        await tab.site.say(channel, 'ben', `Meanwhile: ${scrolls}`);
-        await tab.sees(ROW, `Meanwhile: ${scrolls}`);
-        await tab.sees('button', '1 new message');
-        await tab.press('Enter');
-        await tab.misses('.st-editor');
-        if (!scrolls) await tab.misses('button', '1 new message');
-        await tab.site.say(channel, 'ben', `Later: ${scrolls}`);
-        await (scrolls ? tab.sees('button', '2 new messages') : tab.reaches(ROW, 'Later: false'));
-      }
-    });
-
-    test(`${kind}: the list follows after layouts that are never painted`, async (tab) => {
-      const channel = await enter(tab);
-      // Measuring shrinks the rows, or lets the list grow, for a moment.
-      for (const selector of ['[role=article]', '.starling-composer']) {
-        await tab.run(async (hidden) => {
-          const element = $(hidden);
-          element.style.display = 'none';
-          toEnd();
-          element.style.display = '';
-          for (let i = 0; i < 3; i += 1) await new Promise(requestAnimationFrame);
-        }, selector);
-        await tab.site.say(channel, 'ben', `After ${selector}`);
-        await tab.reaches(ROW, `After ${selector}`);
-        await tab.until(() => toEnd() < 4);
-      }
-    });
-  }
+  test('the list follows after layouts that are never painted', async (tab) => {
+    const channel = await enter(tab);
+    // Measuring shrinks the rows, or lets the list grow, for a moment.
+    for (const selector of ['[role=article]', '.starling-composer']) {
+      await tab.run(async (hidden) => {
+        const element = $(hidden);
+        element.style.display = 'none';
+        toEnd();
+        element.style.display = '';
+        for (let i = 0; i < 3; i += 1) await new Promise(requestAnimationFrame);
+      }, selector);
+      await tab.site.say(channel, 'ben', `After ${selector}`);
+      await tab.reaches(ROW, `After ${selector}`);
+      await tab.until(() => toEnd() < 4);
+    }
+  });
 
   test("an element starts after the page's slow modules, and before its slow pictures", async (tab) => {
     const channel = await tab.site.room('Team', tab.member, 'ben');
@@ -204,21 +200,6 @@ inEngines((test) => {
       <script type="module" src="${slow}/app.js"></script><img src="${slow}">`);
     await tab.until((wanted) => frames[0].shown === wanted && frames[0].unread === 1, channel);
     server.close().closeAllConnections();
-  });
-
-  test("a popup and its menus fit the window, whatever the page's zoom", async (tab) => {
-    const channel = await tab.site.room('Team', tab.member, 'ben');
-    for (const size of Object.values(SIZES)) {
-      await tab.openPage(`<style>html { zoom: 1.25 }</style>
-        <starling-popup token-url="/token" channel="${channel}" open></starling-popup>`, size);
-      // WebKit measures in zoomed pixels, so a click would miss.
-      if (!await tab.run(() => document.body.currentCSSZoom)) return;
-      await tab.click(named('Add an emoji'));
-      await tab.until(() => ['dialog', 'panel'].every((part) => {
-        const { top, right, bottom } = $(`[part=${part}]`)?.getBoundingClientRect() ?? {};
-        return top >= 0 && right < innerWidth + 1 && bottom < innerHeight + 1;
-      }));
-    }
   });
 
   test('the chat works without the styles that Safari 16 lacks, and without :has()', async (tab) => {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { SECRET, taggedMovie } from '../../../client/js/test/lib/pictures.mjs';
 import { OUT, until } from '../lib/browser.mjs';
-import { ROW, SIZES, inEngines, named } from '../lib/engines.mjs';
+import { APP, ROW, SIZES, inEngines, named } from '../lib/engines.mjs';
 
 const ROOMS = {
   React: (tab, channel) => tab.openScene('bare', { channel, theme: 'dark' }, SIZES.phone),
@@ -17,42 +17,40 @@ const sent = async (tab, channel) => (await until(
   async () => (await tab.site.backend.history(channel)).messages.find(({ from }) => from === tab.member), Boolean, 'the message')).payload;
 
 inEngines((test) => {
-  for (const [kind, open] of Object.entries(ROOMS)) {
-    test(`${kind}: a name and an emoji can be undone, and a draft goes on at its end`, async (tab) => {
-      const channel = await tab.site.room('Team', tab.member, 'ben', 'meyer');
-      await tab.site.say(channel, 'ben', 'Hello');
-      await tab.site.say(channel, 'meyer', 'Hi', { info: { name: 'Ben Me\u0301yer ' } });
-      await open(tab, channel);
-      await tab.sees(ROW, 'Hi');
-      await tab.click('textarea');
-      await tab.type('For @me');
-      await tab.click('[role=option]');
-      await has(tab, 'For @Ben Méyer ');
-      await undo(tab);
-      await has(tab, 'For @me');
+  test('a name and an emoji can be undone, and a draft goes on at its end', async (tab) => {
+    const channel = await tab.site.room('Team', tab.member, 'ben', 'meyer');
+    await tab.site.say(channel, 'ben', 'Hello');
+    await tab.site.say(channel, 'meyer', 'Hi', { info: { name: 'Ben Me\u0301yer ' } });
+    await ROOMS[APP](tab, channel);
+    await tab.sees(ROW, 'Hi');
+    await tab.click('textarea');
+    await tab.type('For @me');
+    await tab.click('[role=option]');
+    await has(tab, 'For @Ben Méyer ');
+    await undo(tab);
+    await has(tab, 'For @me');
 
-      await tab.run(() => $('textarea').select());
-      await tab.click(named('Add an emoji'));
-      await tab.click('.st-emoji-grid button', '😃');
-      await has(tab, '😃');
-      await undo(tab);
-      await has(tab, 'For @me');
+    await tab.run(() => $('textarea').select());
+    await tab.click(named('Add an emoji'));
+    await tab.click('.st-emoji-grid button', '😃');
+    await has(tab, '😃');
+    await undo(tab);
+    await has(tab, 'For @me');
 
-      await open(tab, channel);
-      await has(tab, 'For @me');
-      await tab.run(() => $('textarea').focus());
-      await tab.type('y');
-      await tab.click('[role=option]');
-      await tab.type('and @Ben');
-      await tab.sees('[role=option]', 'Ben');
-      await tab.press('Enter');
-      await has(tab, 'For @Ben Méyer and @Ben ');
-      await tab.type('https://x.example/@be');
-      await tab.press('Enter');
-      const { text, mentions } = await sent(tab, channel);
-      assert.deepEqual([text, mentions.map(({ id }) => id)], ['For @Ben Méyer and @Ben https://x.example/@be', ['meyer', 'ben']]);
-    });
-  }
+    await ROOMS[APP](tab, channel);
+    await has(tab, 'For @me');
+    await tab.run(() => $('textarea').focus());
+    await tab.type('y');
+    await tab.click('[role=option]');
+    await tab.type('and @Ben');
+    await tab.sees('[role=option]', 'Ben');
+    await tab.press('Enter');
+    await has(tab, 'For @Ben Méyer and @Ben ');
+    await tab.type('https://x.example/@be');
+    await tab.press('Enter');
+    const { text, mentions } = await sent(tab, channel);
+    assert.deepEqual([text, mentions.map(({ id }) => id)], ['For @Ben Méyer and @Ben https://x.example/@be', ['meyer', 'ben']]);
+  });
 
   test('a video loses its location, and a long name keeps its extension in view', async (tab) => {
     const channel = await tab.site.room('Team', tab.member);

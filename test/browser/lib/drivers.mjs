@@ -98,7 +98,7 @@ async function startWebDriver(engine) {
       env: {
         PATH: process.env.PATH, LANG: 'C.UTF-8', HOME: home, TMPDIR: home, DISPLAY: `:${parseInt(display, 10)}`,
         NO_AT_BRIDGE: '1', MOZ_REMOTE_SETTINGS_DEVTOOLS: '1', WEBKIT_DISABLE_DMABUF_RENDERER: '1',
-        WEBKIT_DISABLE_COMPOSITING_MODE: '1',
+        WEBKIT_DISABLE_COMPOSITING_MODE: '1', JSC_useDFGJIT: '0', // Optimizing costs more than it saves in short tests.
       },
     });
     return Object.assign(await openSession(`http://127.0.0.1:${port}`, capabilities), { stop });

@@ -16,7 +16,9 @@ import { OUT, until } from './browser.mjs';
 import { startDriver } from './drivers.mjs';
 import { FILES_POLICY, Site } from './ui-site.mjs';
 
-export const ENGINES = (process.env.ENGINES ?? 'chromium').split(/[ ,]+/);
+export const ENGINES = (process.env.ENGINES ?? 'webkit').split(/[ ,]+/);
+/** The kind of app that shows the chat: "elements" or "React". */
+export const APP = process.env.ENGINES_APP ?? 'elements';
 /** Windows of Firefox don't get narrower than this phone. The popup's limit is 520 px. */
 export const SIZES = { laptop: [1180, 760], phone: [500, 700] };
 export const ROW = '[role=log] [role=article]';
