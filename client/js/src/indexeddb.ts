@@ -31,6 +31,9 @@ export function indexedDBStorage(name = "starling"): KeyValueStorage {
   async function attempt(mode: IDBTransactionMode, use: (store: IDBObjectStore) => IDBRequest): Promise<unknown> {
     const transaction = (await (opened ??= open())).transaction(STORE, mode);
     const request = use(transaction.objectStore(STORE));
+    // Otherwise, WebKit leaves the transaction open in a page that it keeps for the Back button, and
+    // the next page waits for it forever.
+    transaction.commit();
     return new Promise((resolve, reject) => {
       transaction.oncomplete = () => resolve(request.result);
       transaction.onabort = () => reject(transaction.error ?? new Error("IndexedDB has failed"));

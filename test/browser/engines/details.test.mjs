@@ -32,7 +32,8 @@ const STORING = {
 
 const stored = () => new Promise((resolve) => {
   indexedDB.open('starling').onsuccess = ({ target: { result: database } }) => {
-    database.transaction('items').objectStore('items').getAll().onsuccess = ({ target }) => resolve(target.result.join());
+    const request = database.transaction('items').objectStore('items').getAll();
+    request.transaction.oncomplete = () => resolve(request.result.join());
     database.close();
   };
 });
@@ -65,6 +66,19 @@ inEngines((test) => {
     await until(() => tab.run(stored), (all) => !/A secret|"people"/.test(all), 'the storage');
     await tab.run(() => globalThis.starling.signOut());
     assert.match(await tab.run(stored), /^\d+$/, "only the storage's generation, a time, may stay");
+  });
+
+  test('a page that is left while it writes to the storage does not block the next one', async (tab) => {
+    const script = `${tab.site.cluster.origin}/starling-ui/indexeddb.js`;
+    for (const page of ['first', 'second']) {
+      await tab.openPage(`<script type="module">
+        const storage = (await import('${script}')).indexedDBStorage('${tab.member}');
+        await storage.setItem('page', '${page}');
+        addEventListener('pagehide', () => storage.setItem('draft', 'Last words'));
+        globalThis.storedPage = await storage.getItem('page');
+      </script>`);
+      await tab.until((wanted) => globalThis.storedPage === wanted, page);
+    }
   });
 
   async function enter(tab) {
