@@ -177,7 +177,6 @@ func TestOutboxMovesToAnotherServer(t *testing.T) {
 	o := startOutboxIn(t, old, "", 3, func(cfg *gateway.Config, opts *gateway.Options) {
 		withoutHistory(cfg, opts)
 		configure(cfg, "storage.postgres.urlSecretRef="+secret(cfg, file))
-		cfg.Connection.Heartbeat = "5m" // the readers answer no pings while they wait for the move
 	}, "order:42")
 	// Only one of the three gateways goes on using connections: for the outbox, and for changed
 	// memberships. Those that were only needed at the start stay open for a minute.

@@ -3,6 +3,7 @@ package raw
 import (
 	"fmt"
 	"net/http"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,13 +17,22 @@ type Client struct {
 	t testing.TB
 }
 
-// Connect connects to a URL until the test ends. It reads nothing. header may be nil.
+// Connect connects to a URL until the test ends, also if the client is idle. It reads nothing.
+// header may be nil.
 func Connect(t testing.TB, url string, header http.Header) *Client {
 	t.Helper()
-	return ConnectWith(t, websocket.Dialer{HandshakeTimeout: Patience}, url, header)
+	c := ConnectWith(t, websocket.Dialer{HandshakeTimeout: Patience}, url, header)
+	var keepalive sync.WaitGroup
+	keepalive.Go(c.keepAlive)
+	t.Cleanup(func() {
+		_ = c.Close() // this ends a blocked write
+		keepalive.Wait()
+	})
+	return c
 }
 
-// ConnectWith is like [Connect] with another network.
+// ConnectWith is like [Connect] with another network, and sends no keepalives, which would distort
+// the gateway's estimate of a slow connection.
 func ConnectWith(t testing.TB, dialer websocket.Dialer, url string, header http.Header) *Client {
 	t.Helper()
 	conn, err := DialWith(t.Context(), dialer, url, header)
@@ -31,6 +41,24 @@ func ConnectWith(t testing.TB, dialer websocket.Dialer, url string, header http.
 	c := &Client{Conn: conn, t: t}
 	c.renewPatience()
 	return c
+}
+
+// keepaliveInterval is a third of the gateway's default heartbeat.
+const keepaliveInterval = 5 * time.Second
+
+// keepAlive sends pongs until the test ends. A client only answers pings while it reads, so the
+// gateway would close it as silent when a slow machine keeps the test busy with something else.
+func (c *Client) keepAlive() {
+	ticker := time.NewTicker(keepaliveInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-c.t.Context().Done():
+			return
+		case <-ticker.C:
+			_ = c.WriteControl(websocket.PongMessage, nil, time.Time{}) // the test's next read reports errors
+		}
+	}
 }
 
 func (c *Client) renewPatience() {
