@@ -11,12 +11,16 @@ import (
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/gatewaytest"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // patience limits every wait of a test. Only failing tests take that long.
 const patience = gatewaytest.Patience
 
-func TestMain(m *testing.M) { gatewaytest.Main(m) }
+// databases gives each test a database that already has the tables.
+var databases = &postgrestest.Shared{Setup: gatewaytest.CreateTables}
+
+func TestMain(m *testing.M) { gatewaytest.Main(m, databases.Close) }
 
 // A server is a real gateway.
 type server struct{ *gatewaytest.Server }

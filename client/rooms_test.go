@@ -21,16 +21,16 @@ import (
 )
 
 // serveRooms starts a gateway with a database and rules for roles, and connects Ann.
-func serveRooms(t *testing.T) (*postgrestest.Server, *client.Client) {
+func serveRooms(t *testing.T) (*postgrestest.Database, *client.Client) {
 	t.Helper()
 	db, s, token := startRooms(t)
 	return db, connect(t, s.url(), client.Options{Token: token})
 }
 
 // startRooms starts that gateway, and returns Ann's token. The channels "plain*" have no features.
-func startRooms(t *testing.T, edits ...func(*gateway.Config)) (_ *postgrestest.Server, _ *server, token string) {
+func startRooms(t *testing.T, edits ...func(*gateway.Config)) (_ *postgrestest.Database, _ *server, token string) {
 	t.Helper()
-	db, key := postgrestest.Start(t), strings.Repeat("0123456789abcdef", 2)
+	db, key := databases.Database(t), strings.Repeat("0123456789abcdef", 2)
 	s := serve(t, func(cfg *gateway.Config, _ *gateway.Options) {
 		keys := []settings.TokenKey{{Name: "key", SecretRef: *gatewaytest.Secret(t, cfg, key)}}
 		cfg.Auth = settings.Auth{Type: settings.JWT, JWT: &settings.Tokens{Keys: keys}}

@@ -195,9 +195,13 @@ func (w *writer) end() {
 	w.held, w.ended = nil, true
 }
 
-// Main runs the tests of a package, and fails if they leave goroutines of Starling behind.
-func Main(m *testing.M) {
+// Main runs the tests of a package and then the cleanups. It fails if they leave goroutines of
+// Starling behind.
+func Main(m *testing.M, cleanups ...func()) {
 	code := m.Run()
+	for _, cleanup := range cleanups {
+		cleanup()
+	}
 	if left := leftOver(); code == 0 && left != "" {
 		fmt.Fprintln(os.Stderr, "goroutines left behind:\n"+left)
 		code = 1

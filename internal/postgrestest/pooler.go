@@ -5,31 +5,38 @@ import (
 	"net"
 	"regexp"
 	"syscall"
+	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
 // A Pooler is a PgBouncer in transaction mode that a test can restart.
 type Pooler struct {
-	// URL is that of the database postgres.
+	// URL leads to the database through the pooler.
 	URL string
 
-	server  *Server
+	t       testing.TB
 	config  string
 	process *process
 }
 
+// Pool starts PgBouncer in transaction mode for the database, and returns its URL.
+func (d *Database) Pool() string {
+	d.t.Helper()
+	return d.StartPooler(5).URL
+}
+
 // StartPooler starts a pooler with at most size connections to the server, and kills it after the
 // test.
-func (s *Server) StartPooler(size int) *Pooler {
-	s.t.Helper()
-	dir, address := folder(s.t), address(s.t)
+func (d *Database) StartPooler(size int) *Pooler {
+	d.t.Helper()
+	dir, address := folder(d.t), address(d.t)
 	host, port, err := net.SplitHostPort(address)
-	require.NoError(s.t, err)
-	serverHost, serverPort, err := net.SplitHostPort(s.Address)
-	require.NoError(s.t, err)
-	users := write(s.t, dir, "users", fmt.Sprintf("%q %q\n", "postgres", Password))
-	p := &Pooler{URL: url(address), server: s, config: write(s.t, dir, "config", fmt.Sprintf(`[databases]
+	require.NoError(d.t, err)
+	serverHost, serverPort, err := net.SplitHostPort(d.Address)
+	require.NoError(d.t, err)
+	users := write(d.t, dir, "users", fmt.Sprintf("%q %q\n", "postgres", Password))
+	p := &Pooler{URL: d.urlAt(address), t: d.t, config: write(d.t, dir, "config", fmt.Sprintf(`[databases]
 * = host=%s port=%s
 [pgbouncer]
 listen_addr = %s
@@ -41,26 +48,24 @@ pool_mode = transaction
 default_pool_size = %d
 server_login_retry = 0.1
 `, serverHost, serverPort, host, port, users, size))}
-	s.t.Cleanup(p.Kill)
+	d.t.Cleanup(p.Kill)
 	p.Start()
 	return p
 }
 
 // Start starts a pooler that was killed. The server must be running.
 func (p *Pooler) Start() {
-	t := p.server.t
-	t.Helper()
-	p.process = start(t, program(t, "pgbouncer"), p.config)
-	p.process.await(t, func() error { return ping(p.URL) })
+	p.t.Helper()
+	p.process = start(p.t, program(p.t, "pgbouncer"), p.config)
+	p.process.await(p.t, func() error { return ping(p.URL) })
 }
 
 // Kill kills the pooler, and with it all connections.
 func (p *Pooler) Kill() {
-	t := p.server.t
-	t.Helper()
+	p.t.Helper()
 	if p.process != nil {
-		p.process.signal(t, syscall.SIGKILL)
-		p.process.wait(t)
+		p.process.signal(p.t, syscall.SIGKILL)
+		p.process.wait(p.t)
 	}
 }
 

@@ -1,4 +1,5 @@
-// Package postgrestest starts private PostgreSQL servers for tests.
+// Package postgrestest provides PostgreSQL for tests. Most tests get a [Database] on the [Shared]
+// server of their package. Those that crash, configure or inspect a server [Start] their own.
 //
 // It looks for the programs in the folder $POSTGRES_BIN, in $PATH and where Debian installs them.
 // Without them, tests are skipped, but fail if CI=true.
@@ -15,10 +16,8 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -45,18 +44,14 @@ const (
 
 // A Server is a PostgreSQL server on a loopback address.
 type Server struct {
+	// Database is the database postgres.
+	*Database
 	// Data is the folder with its data.
 	Data string
-	// Address is its host and port.
-	Address string
 
-	t        testing.TB
 	settings []string
 	process  *process
 	paused   bool
-
-	mu   sync.Mutex // parallel tests can share a server
-	conn *Conn      // for SQL; nil before the first call
 }
 
 // Start starts a server with settings such as "fsync=on", and stops it after the test. Without any,
@@ -119,14 +114,21 @@ func copyData(t testing.TB, from, to string) {
 // Open starts a server with existing data, such as a copy of another server's.
 func Open(t testing.TB, data string, settings ...string) *Server {
 	t.Helper()
-	s := &Server{t: t, Data: data, Address: address(t), settings: settings}
-	s.Start()
+	s := open(t, data, settings)
 	t.Cleanup(func() {
 		if s.paused {
 			s.Resume()
 		}
 		s.Stop()
 	})
+	return s
+}
+
+// open starts a server, which the caller must stop.
+func open(t testing.TB, data string, settings []string) *Server {
+	t.Helper()
+	s := &Server{Database: &Database{Address: address(t), name: "postgres", t: t}, Data: data, settings: settings}
+	s.Start()
 	return s
 }
 
@@ -148,13 +150,6 @@ func (s *Server) Start() {
 	s.process.await(s.t, s.ping)
 }
 
-// URL returns the URL of the database postgres.
-func (s *Server) URL() string { return url(s.Address) }
-
-func url(address string) string {
-	return "postgres://postgres:pa$$w0rd%2F'%40@" + address + "/postgres?sslmode=disable"
-}
-
 func (s *Server) ping() error { return ping(s.URL()) }
 
 func ping(url string) error {
@@ -165,47 +160,6 @@ func ping(url string) error {
 		return err
 	}
 	return c.Close(ctx)
-}
-
-// SQL runs statements and returns the first column of the last result. All calls use the same
-// connection, because new ones are expensive. In a synctest, use [Connect] instead.
-func (s *Server) SQL(sql string) []string {
-	s.t.Helper()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.conn == nil {
-		s.conn = Connect(s.t, s.URL())
-	}
-	return s.conn.SQL(sql)
-}
-
-func (s *Server) disconnect() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.conn != nil {
-		s.conn.close()
-		s.conn = nil
-	}
-}
-
-// Dump returns a schema and its data as statements for SQL.
-func (s *Server) Dump(schema string) []byte {
-	s.t.Helper()
-	cmd := command(s.t, program(s.t, "pg_dump"), "-d", s.URL(), "-n", schema, "--inserts", "--no-owner")
-	out, err := cmd.CombinedOutput()
-	require.NoError(s.t, err, "%s", out)
-	// Without comments, commands for psql, and settings that older servers may not know.
-	return regexp.MustCompile(`(?m)^(--.*|\\.*|SET .*|)\n`).ReplaceAll(out, nil)
-}
-
-// Shell runs a script that finds PostgreSQL's programs, with the variable URL.
-func (s *Server) Shell(url, script string) {
-	s.t.Helper()
-	cmd := command(s.t, "sh", "-ec", script)
-	cmd.Dir = folder(s.t)
-	cmd.Env = []string{"URL=" + url, "PATH=" + filepath.Dir(program(s.t, "pg_dump")) + ":" + os.Getenv("PATH")}
-	out, err := cmd.CombinedOutput()
-	require.NoError(s.t, err, "%s", out)
 }
 
 // Stop stops the server after it has written everything.
@@ -262,12 +216,6 @@ func (s *Server) signalAll(sig syscall.Signal) {
 			_ = syscall.Kill(pid, sig) // it may have ended
 		}
 	}
-}
-
-// Pool starts PgBouncer in transaction mode for the server, and returns its URL.
-func (s *Server) Pool() string {
-	s.t.Helper()
-	return s.StartPooler(5).URL
 }
 
 // UseTLS restarts the server with a certificate and its key, both in one text in PEM format.

@@ -37,3 +37,25 @@ func TestServer(t *testing.T) {
 	require.Equal(t, "2", string(results[0].Rows[0][0]))
 	require.NoError(t, c.Close(t.Context()))
 }
+
+func TestEachTestGetsItsOwnCopyOfASharedDatabase(t *testing.T) {
+	setups := 0
+	shared := &Shared{Setup: func(t testing.TB, url string) {
+		setups++
+		c := Connect(t, url)
+		defer c.close()
+		c.SQL("CREATE TABLE things AS SELECT 'template' AS name")
+	}}
+	defer shared.Close()
+	var urls []string
+	for _, name := range []string{"first", "second"} {
+		t.Run(name, func(t *testing.T) {
+			db := shared.Database(t)
+			db.SQL("INSERT INTO things VALUES ('" + name + "')")
+			require.Equal(t, []string{name, "template"}, Connect(t, db.Pool()).SQL("SELECT name FROM things ORDER BY 1"))
+			urls = append(urls, db.URL())
+		})
+	}
+	require.Equal(t, 1, setups)
+	require.ErrorContains(t, ping(urls[0]), "does not exist")
+}

@@ -60,7 +60,7 @@ func numbers(from, to int) (list []int) {
 // gateways have stopped, new ones continue where the old ones ended.
 func TestMessagesOutliveAllGateways(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	gws := serveCluster(t, 2, keepIn(t, db.URL()))
 	gws[0].publishNumbers("chat", 1, 12)
 	gws[1].publishNumbers("chat", 13, 25)
@@ -89,7 +89,7 @@ func TestMessagesOutliveAllGateways(t *testing.T) {
 // Without any keep, there is no archiver that could notice.
 func TestLosingTheLastKeepWarns(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	keep := keepIn(t, db.URL())
 	before := serveCluster(t, 1, keep)[0]
 	before.publishNumbers("chat", 1, 1)
@@ -111,7 +111,7 @@ func TestLosingTheLastKeepWarns(t *testing.T) {
 // After a change of the rules, "chat" is either stored as before, or not at all.
 func TestAMisspelledPatternLosesNoMessage(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t, "fsync=off")
+	db := databases.Database(t)
 	tests := map[string]struct {
 		rules             string
 		isLater, isStored bool

@@ -27,10 +27,10 @@ func replicate(db *postgrestest.Server) (failOver func()) {
 
 func TestRemovalsAndRolesOutliveAFailover(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 2)
+	r := startRoomsWithServer(t, 2)
 	r.add("chat:1", "ann", "ben", "cleo", "dan", "eve")
 	r.awaitChanges()
-	failOver := replicate(r.db)
+	failOver := replicate(r.server)
 	for _, change := range [][3]string{{"DELETE", "ann"}, {"PATCH", "ben", `{"role":"silenced"}`}} {
 		eventually(t, func() bool {
 			return r.gws[0].api(change[0], "/v1/channels/chat:1/memberships/"+change[1], change[2]).Status == http.StatusOK
@@ -59,7 +59,7 @@ func (s *server) renewIsConfirmed(member string) bool {
 
 func TestRefusedTokensStayRefused(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 1)
+	r := startRoomsWithServer(t, 1)
 	old := func(member string) http.Header { return bearer(r.sign(jwt.MapClaims{"sub": member, "iat": 1})) }
 	isRefused := func(s *server, member string) bool {
 		return s.refused("", old(member)).StatusCode == http.StatusUnauthorized
@@ -68,16 +68,16 @@ func TestRefusedTokensStayRefused(t *testing.T) {
 		t.Helper()
 		eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.renewals")[0] == n }, "renewals are stored")
 	}
-	failOver := replicate(r.db)
+	failOver := replicate(r.server)
 	eventually(t, func() bool { return r.gws[0].renewIsConfirmed("ann") }, "the database is back")
 	failOver()
 	stored("1")
 
-	r.db.Stop()
+	r.server.Stop()
 	require.False(t, r.gws[0].renewIsConfirmed("ben"))
 	require.True(t, isRefused(r.gws[0], "ben"))
 	r.connect(0, "cleo")
-	r.db.Start()
+	r.server.Start()
 	stored("2")
 
 	r.gws[0].Stop()
@@ -87,10 +87,10 @@ func TestRefusedTokensStayRefused(t *testing.T) {
 	s.dialRaw("", bearer(r.sign(jwt.MapClaims{"sub": "ann", "iat": time.Now().Unix()}))).expect("welcome")
 
 	s.Stop()
-	r.db.Stop()
+	r.server.Stop()
 	ann := serve(t, r.edit).dialRaw("", old("ann"))
 	ann.expect("welcome")
-	r.db.Start()
+	r.server.Start()
 	ann.await(protocol.TypeRenew)
 }
 

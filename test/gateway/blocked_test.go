@@ -16,7 +16,7 @@ func TestTheSessionThatBlocksStoringIsNamed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits until a write has timed out")
 	}
-	db := postgrestest.Start(t, "fsync=off")
+	db := databases.Database(t)
 	g := serveCluster(t, 1, keepIn(t, db.Pool()))[0]
 	g.publishNumbers("chat", 1, 1)
 	psql := postgrestest.Connect(t, db.URL()+"&application_name=psql")
@@ -34,7 +34,7 @@ func TestTheSessionThatBlocksStoringIsNamed(t *testing.T) {
 
 func TestTheForeignKeyThatStopsExpiryIsNamed(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t, "fsync=off")
+	db := databases.Database(t)
 	keep := keepIn(t, db.URL())
 	first := serveCluster(t, 1, keep)[0]
 	first.publishNumbers("chat", 1, 1)

@@ -13,7 +13,6 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/portable"
 	"github.com/starling-realtime/starling/gateway/protocol"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // withBlocks has the rules of "starling init" in "chat:*". "quiet:*" has no blocks, and "open:*" is
@@ -281,12 +280,12 @@ func TestBlockedAuthorsCauseNoNotices(t *testing.T) {
 
 func TestBlocksOutliveAFailover(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 2, withBlocks)
+	r := startRoomsWithServer(t, 2, withBlocks)
 	r.add("chat:1", "ann", "ben")
 	r.setBlock("ann", "forgiven", true)
 	r.setBlock("ann", "gone", true)
 	r.deleteMember("gone")
-	failOver := replicate(r.db)
+	failOver := replicate(r.server)
 	r.setBlock("ann", "ben", true)
 	r.setBlock("ann", "forgiven", false)
 	ben := r.connect(1, "ben")
@@ -301,7 +300,7 @@ func TestBlocksOutliveAFailover(t *testing.T) {
 // TestRoundTripsOfEachRequest has the same numbers without blocks.
 func TestBlocksAddNoRoundTripToAChat(t *testing.T) {
 	t.Parallel()
-	d, db := new(distantTest), postgrestest.Start(t)
+	d, db := new(distantTest), databases.Database(t)
 	d.roomsTest = startRoomsOn(t, db, 1, keepIn(t, watchedURL(t, db, "far-", func() { d.trips.Add(1) })), withBlocks)
 	db.SQL(`INSERT INTO starling.memberships
 		SELECT channel, member FROM unnest('{chat:1,quiet:1}'::text[]) channel, unnest('{far-1,far-2}'::text[]) member`)

@@ -216,7 +216,7 @@ func TestKeptMessagesAreChanged(t *testing.T) {
 // All messages of a member can be deleted, with their name.
 func TestMembersAreForgotten(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	gws := serveCluster(t, 2, func(c *gateway.Config, o *gateway.Options) {
 		keepIn(t, db.URL())(c, o)
 		configure(c, `history.rules=[{channels: ["chat*"], messages: 5, keep: 720h}, {channels: ["memory"]}]`)

@@ -32,7 +32,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/protocol"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // A judge is a backend that answers checks. It grants what a test has set, and rejects all that
@@ -272,7 +271,7 @@ func TestRemoveCancelsAJoinThatWaitsForItsCheck(t *testing.T) {
 
 func TestRejectedContentReachesNobody(t *testing.T) {
 	t.Parallel()
-	hooks, db := newEndpoint(t), postgrestest.Start(t)
+	hooks, db := newEndpoint(t), databases.Database(t)
 	j := newJudge(t, 1, keepIn(t, db.URL()), func(c *gateway.Config, _ *gateway.Options) { hooks.use(c) })
 	s, ann, bob := j.gateways[0], j.connect(0, "ann").enter("chat:1"), j.connect(0, "bob")
 	bob.join("chat:1")

@@ -19,7 +19,7 @@ import (
 func TestACrowdGetsItsRooms(t *testing.T) {
 	t.Parallel()
 	const people = 300
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	r := startRoomsOn(t, db, 1, keepIn(t, slowURL(t, db, "", 5*time.Millisecond)))
 	db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships SELECT 'chat:' || n, 'm' || n FROM generate_series(0, %d) n;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
@@ -71,13 +71,13 @@ func TestASlowStartCausesNoGap(t *testing.T) {
 }
 
 // slowURL returns a URL of a database that delays the requests that contain a text.
-func slowURL(t *testing.T, db *postgrestest.Server, text string, delay time.Duration) string {
+func slowURL(t *testing.T, db *postgrestest.Database, text string, delay time.Duration) string {
 	t.Helper()
 	return watchedURL(t, db, text, func() { time.Sleep(delay) })
 }
 
 // watchedURL returns a URL of a database. It calls found before each request that contains a text.
-func watchedURL(t *testing.T, db *postgrestest.Server, text string, found func()) string {
+func watchedURL(t *testing.T, db *postgrestest.Database, text string, found func()) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

@@ -12,7 +12,6 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // moderator connects a member whose token allows an action in all chats.
@@ -115,7 +114,7 @@ func (s *server) empty(channel string) {
 
 func TestAllMessagesOfARoomAreDeleted(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	gws := serveCluster(t, 2, func(c *gateway.Config, o *gateway.Options) {
 		keepIn(t, db.URL())(c, o)
 		limit := 100

@@ -374,7 +374,8 @@ func TestLiveRoomsGoOnWhileAnImportHangs(t *testing.T) {
 			r.gws[0].retried("POST", "/v1/import", `{"lines":[`+oldMessage("chat:1", fmt.Sprint(i), hoursAgo(3-i))+"]}")
 		})
 	}
-	eventually(t, func() bool { return len(r.db.SQL("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 }, "the import")
+	const waitingForUs = "SELECT 1 FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))"
+	eventually(t, func() bool { return len(r.db.SQL(waitingForUs)) > 0 }, "the import")
 	live := r.write("chat:1", "", text("live"))
 	r.gws[0].retried("PUT", "/v1/channels/chat:1/memberships/bob", "{}").ok(&struct{}{})
 	require.Equal(t, 1, r.connect(0, "bob").unreadInRoom())

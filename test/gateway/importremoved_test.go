@@ -122,10 +122,10 @@ func TestAnImportAddsNoMentionByABlockedAuthor(t *testing.T) {
 
 func TestAnImportBringsBackNoErasedMessageAfterAFailover(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 1, withEverything)
+	r := startRoomsWithServer(t, 1, withEverything)
 	r.add("chat:1", "ann", "ben")
 	r.succeed("POST", "/v1/channels/chat:1/publish", `{"type":"message","from":"ben","payload":{"text":"live"}}`)
-	failOver := replicate(r.db)
+	failOver := replicate(r.server)
 	r.succeed("DELETE", "/v1/members/ben/messages", "")
 	failOver()
 	r.succeed("POST", "/v1/channels/chat:1/publish", `{"type":"message","from":"ann","payload":{"text":"live"}}`)

@@ -344,7 +344,7 @@ func TestInboxNamesChangedEntries(t *testing.T) {
 // live inbox and its total equal fresh ones.
 func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 3)
+	r := startRoomsWithServer(t, 3)
 	var serving atomic.Int32
 	serving.Store(2)
 	c, err := client.Connect(t.Context(), "ws://gateway", client.Options{
@@ -372,7 +372,7 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	reader.total()
 	faults := []func(){func() {}}
 	if !testing.Short() {
-		faults = append(faults, func() { serving.Store(1); r.gws[2].Stop() }, func() { r.db.Kill(); r.db.Start() }, func() {})
+		faults = append(faults, func() { serving.Store(1); r.gws[2].Stop() }, func() { r.server.Kill(); r.server.Start() }, func() {})
 	}
 	for _, fault := range faults {
 		for step := range 60 {

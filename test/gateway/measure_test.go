@@ -23,7 +23,7 @@ func measuring(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *room
 	db := measure.Database(t)
 	percent := debug.SetGCPercent(50) // as in cmd/starling
 	t.Cleanup(func() { debug.SetGCPercent(percent) })
-	return startRoomsOn(t, db, 1, edit, func(_ *gateway.Config, o *gateway.Options) { o.Logger = nil })
+	return startRoomsOn(t, db.Database, 1, edit, func(_ *gateway.Config, o *gateway.Options) { o.Logger = nil })
 }
 
 // timed calls a function until isDone, and returns the times.

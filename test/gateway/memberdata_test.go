@@ -12,7 +12,6 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/protocol"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // Members on any gateway see each other's data, and its changes.
@@ -91,7 +90,7 @@ func TestInfoIsTrusted(t *testing.T) {
 // Messages keep the info of their author's token, on all gateways and after all have stopped.
 func TestOldMessagesDescribeTheirAuthor(t *testing.T) {
 	t.Parallel()
-	keep := keepIn(t, postgrestest.Start(t).URL())
+	keep := keepIn(t, databases.Database(t).URL())
 	edit := func(cfg *gateway.Config, opts *gateway.Options) {
 		keep(cfg, opts)
 		opts.Authenticator = informed{}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // open opens a message whose lease outlasts the test, and returns its ID.
@@ -278,7 +277,7 @@ func TestAppendsThatAskTheDatabaseCountForTheKey(t *testing.T) {
 // from 0.
 func TestOpenMessageOutlivesAllGateways(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	keep := keepIn(t, db.URL())
 	gws := serveCluster(t, 2, keep)
 	mid, old := gws[0].open("chat", ""), gws[0].open("chat2", "")

@@ -114,14 +114,14 @@ func TestDeletedMemberIsInNoTable(t *testing.T) {
 func TestADeletedMemberStaysDeletedAfterAFailover(t *testing.T) {
 	t.Parallel()
 	const cleo = "cleo.example"
-	r := startRooms(t, 1, withEverything)
+	r := startRoomsWithServer(t, 1, withEverything)
 	r.add("chat:1", "ben", cleo)
 	r.bring(oldMember("chat:2", "ben", `"data":{"title":"Cleo","titleOf":["`+cleo+`"]}`))
 	r.setBlock(cleo, "dan", true)
 	r.setBlock("dan", cleo, true)
 	r.deleteMember("reborn")
 	r.add("chat:1", "reborn")
-	failOver := replicate(r.db)
+	failOver := replicate(r.server)
 	r.deleteMember(cleo)
 
 	failOver()
@@ -135,13 +135,13 @@ func TestAFailoverUndoesNoLargeDeletionAndLaterMessagesStay(t *testing.T) {
 	for _, path := range []string{"/v1/members/ben", "/v1/members/ben/messages", "/v1/channels/chat:1/messages"} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
-			r := startRooms(t, 1, withEverything, set("capacity.historyBytes=1048576")) // for about 270 deletions
+			r := startRoomsWithServer(t, 1, withEverything, set("capacity.historyBytes=1048576")) // for about 270 deletions
 			var lines []string
 			for i := range 600 {
 				lines = append(lines, oldMessage("chat:1", fmt.Sprint(i), hoursAgo(9)))
 			}
 			r.bring(lines...)
-			failOver := replicate(r.db)
+			failOver := replicate(r.server)
 			eventually(t, func() bool {
 				var got httpapi.Erased
 				r.gws[0].retried("DELETE", path, "").ok(&got)

@@ -440,7 +440,8 @@ func TestIdlePushesLeaveTheDatabaseAlone(t *testing.T) {
 	p.await(p.web.Service, endpoint, p.say("chat:1", `{"text":"hi"}`))
 	// Any statement about pushes now waits, and shows.
 	const waiting = `SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = ANY (
-		'{starling.notice_consumers,starling.notice_queues}'::regclass[])`
+		'{starling.notice_consumers,starling.notice_queues}'::regclass[])
+		AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`
 	locker := postgrestest.Connect(t, p.db.URL())
 	eventually(t, func() bool {
 		locker.SQL("BEGIN; LOCK starling.notice_consumers, starling.notice_queues; SELECT pg_sleep(2.5)")

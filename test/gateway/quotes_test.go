@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/client"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 type quotePage struct {
@@ -162,7 +161,7 @@ func TestAQuoteOfAMessageThatIsNotWrittenYet(t *testing.T) {
 
 func TestAPageOfQuotesTakesOneMoreRoundTrip(t *testing.T) {
 	t.Parallel()
-	d, db := new(distantTest), postgrestest.Start(t)
+	d, db := new(distantTest), databases.Database(t)
 	url := watchedURL(t, db, "far-", func() { d.trips.Add(1) })
 	d.roomsTest = startRoomsOn(t, db, 1, keepIn(t, url), withEverything)
 	d.add("chat:far-1", "ann")

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/protocol"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // unread returns the member's unread counts. On a busy machine, the database may not answer in time
@@ -61,7 +60,7 @@ func TestUnreadCounts(t *testing.T) {
 // In kept channels, counts continue in the database, and positions outlive all gateways.
 func TestReadPositionsAreKept(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	gws := serveCluster(t, 2, keepIn(t, db.URL()))
 	gws[0].publishNumbers("chat", 1, 20) // the memory has the last 5
 	messages := gws[0].history("chat", "limit=20").Messages

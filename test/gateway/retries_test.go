@@ -47,7 +47,7 @@ func TestARetryIsSafeForAWeek(t *testing.T) {
 	for _, index := range []string{"with the index", "while the index is missing"} {
 		t.Run(index, func(t *testing.T) {
 			t.Parallel()
-			db := postgrestest.Start(t)
+			db := databases.Database(t)
 			s := serveCluster(t, 1, keepIn(t, db.URL()))[0]
 			ann, joined := enter(s, "ann", "chat")
 			require.Contains(t, joined, `"kept":true`)
@@ -147,7 +147,7 @@ func TestALateRetryRestoresAMessageThatAFailoverHasLost(t *testing.T) {
 
 func TestALateRetryIsRefusedIfItsMessageMayHaveExpired(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	s := serve(t, func(c *gateway.Config, o *gateway.Options) {
 		keepIn(t, db.URL())(c, o)
 		configure(c, `history.rules=[{channels: [chat], keep: 24h}, {channels: [memory]}]`)
@@ -212,7 +212,7 @@ func TestOnlyAuthorsGetTheKeysOfTheirMessages(t *testing.T) {
 
 func TestTheFirstUnreadMessageCanBeAnywhere(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	s := serveCluster(t, 1, keepIn(t, db.URL()))[0]
 	mids := map[string]string{}
 	ann, _ := enter(s, "ann", "chat")

@@ -26,20 +26,31 @@ import (
 // A roomsTest has gateways whose channels "chat:*" and "quiet:*" are for members. Only the former
 // share read positions.
 type roomsTest struct {
-	t    *testing.T
-	db   *postgrestest.Server
-	gws  []*server
-	edit func(*gateway.Config, *gateway.Options)
-	sign func(jwt.MapClaims) string
+	t  *testing.T
+	db *postgrestest.Database
+	// server is only set by [startRoomsWithServer].
+	server *postgrestest.Server
+	gws    []*server
+	edit   func(*gateway.Config, *gateway.Options)
+	sign   func(jwt.MapClaims) string
 }
 
 func startRooms(t *testing.T, gateways int, edits ...func(*gateway.Config, *gateway.Options)) *roomsTest {
 	t.Helper()
-	return startRoomsOn(t, postgrestest.Start(t), gateways, edits...)
+	return startRoomsOn(t, databases.Database(t), gateways, edits...)
+}
+
+// startRoomsWithServer is [startRooms] with a PostgreSQL server that the test may stop.
+func startRoomsWithServer(t *testing.T, gateways int, edits ...func(*gateway.Config, *gateway.Options)) *roomsTest {
+	t.Helper()
+	server := postgrestest.Start(t)
+	r := startRoomsOn(t, server.Database, gateways, edits...)
+	r.server = server
+	return r
 }
 
 func startRoomsOn(
-	t *testing.T, db *postgrestest.Server, gateways int, edits ...func(*gateway.Config, *gateway.Options),
+	t *testing.T, db *postgrestest.Database, gateways int, edits ...func(*gateway.Config, *gateway.Options),
 ) *roomsTest {
 	t.Helper()
 	r := &roomsTest{t: t, db: db}
@@ -486,7 +497,7 @@ func TestMembershipsDuringFaults(t *testing.T) {
 		t.Skip("waits for the gateways' regular checks")
 	}
 	t.Parallel()
-	r := startRooms(t, 2)
+	r := startRoomsWithServer(t, 2)
 	r.add("chat:1", "ann", "ben")
 	anns, ben := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}, r.connect(1, "ben")
 	for _, p := range append(anns, ben) {
@@ -512,7 +523,7 @@ func TestMembershipsDuringFaults(t *testing.T) {
 	}
 	ben.ask("history", `{"channel":"chat:2"}`) // after his own recheck
 
-	r.db.Kill()
+	r.server.Kill()
 	for _, request := range []string{"join", "memberships", "inbox"} {
 		anns[0].say(`{"type":%q,"id":1,"payload":{"channel":"chat:1"}}`, request)
 		require.Equal(t, "unavailable", anns[0].reply().get(t, "code"), request)
@@ -524,7 +535,7 @@ func TestMembershipsDuringFaults(t *testing.T) {
 	}, "a check without the database")
 	r.post("chat:1", "ann", "still there")
 	ben.await("chat")
-	r.db.Start()
+	r.server.Start()
 	r.remove("chat:1", "ben")
 	ben.awaitRemoval("chat:1")
 }
@@ -534,7 +545,7 @@ func TestAGatewayWithoutTheDatabaseLearnsOfMissedRemovalsFromItsPeers(t *testing
 		t.Skip("waits for the gateways' regular checks")
 	}
 	t.Parallel()
-	r := startRooms(t, 1)
+	r := startRoomsWithServer(t, 1)
 	r.add("chat:1", "ann")
 	r.awaitChanges()
 	r.gws[0].Stop()

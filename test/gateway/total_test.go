@@ -82,7 +82,7 @@ func TestTheTotalCoversAllPages(t *testing.T) {
 func TestAMessageOnlyRecountsItsRoom(t *testing.T) {
 	t.Parallel()
 	db := postgrestest.Start(t, "fsync=off", "shared_preload_libraries=pg_stat_statements", "pg_stat_statements.track=all")
-	r := startRoomsOn(t, db, 1)
+	r := startRoomsOn(t, db.Database, 1)
 	r.db.SQL(`CREATE EXTENSION pg_stat_statements;
 		INSERT INTO starling.memberships SELECT 'chat:' || n, 'ann' FROM generate_series(1, 500) n`)
 	r.setMember("chat:2", "ann", `{"muted":true}`)
@@ -112,7 +112,7 @@ func TestAMessageOnlyRecountsItsRoom(t *testing.T) {
 func TestABackendSortsAndCountsALargeInboxOnce(t *testing.T) {
 	t.Parallel()
 	db := postgrestest.Start(t, "fsync=off", "shared_preload_libraries=pg_stat_statements", "pg_stat_statements.track=all")
-	r := startRoomsOn(t, db, 1)
+	r := startRoomsOn(t, db.Database, 1)
 	r.db.SQL(`CREATE EXTENSION pg_stat_statements;
 		INSERT INTO starling.memberships SELECT 'chat:' || n, 'ann' FROM generate_series(1, 1000) n`)
 	blocksForPage := func(cursor string) (blocks int, next string) {

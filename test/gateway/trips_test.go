@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // A distantTest counts the round trips to the database that name a member, room or message with
@@ -25,7 +24,7 @@ type distantTest struct {
 // startDistant gives each member far-N a room chat:far-N with the message far-N, from 1 on.
 func startDistant(t *testing.T, people int, delay time.Duration) *distantTest {
 	t.Helper()
-	d, db := new(distantTest), postgrestest.Start(t)
+	d, db := new(distantTest), databases.Database(t)
 	url := watchedURL(t, db, "far-", func() {
 		d.trips.Add(1)
 		time.Sleep(delay)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // With the permission stop, members can do nothing else. With publish, readers can tell their
@@ -98,7 +97,7 @@ func TestMembersAndBackendsOfOneChatShareTheKeysOfTurns(t *testing.T) {
 // Without the table, questions and recent answers go on. An older answer may have been continued.
 func TestAnAnswerIsNotContinuedTwiceWhileTheTableIsAway(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.Start(t)
+	db := databases.Database(t)
 	keep := keepIn(t, db.URL())
 	s := serveCluster(t, 1, keep)[0]
 	apiKey := shopKey

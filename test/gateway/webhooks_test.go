@@ -19,7 +19,6 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 const webhookSecret = "whsec_c3VwZXJjYWxpZnJhZ2lsaXN0aWNleHBpYWxpZG9jaW91cw=="
@@ -178,7 +177,7 @@ func TestSlowWebhook(t *testing.T) {
 
 func TestWaitingWebhookEventsSurviveARestart(t *testing.T) {
 	t.Parallel()
-	e, db := newEndpoint(t), postgrestest.Start(t)
+	e, db := newEndpoint(t), databases.Database(t)
 	start := func() *server {
 		return serve(t, func(c *gateway.Config, o *gateway.Options) {
 			e.use(c)

@@ -52,7 +52,7 @@ func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := startRooms(t, 1, withMentions)
+			r := startRoomsWithServer(t, 1, withMentions)
 			names := make([]string, 50)
 			for i := range names {
 				names[i] = fmt.Sprint("m", i)
@@ -63,11 +63,11 @@ func TestRepliesWithManyNamesDoNotStopStoring(t *testing.T) {
 			r.watchRows("INSERT", "mentions", tt.mostMentions)
 			r.watchRows("INSERT", "membership_changes", 1_000_000)
 
-			r.db.Stop()
+			r.server.Stop()
 			payload := `{"notify":["` + strings.Join(names, `","`) + `"]}`
 			r.publishAll(tt.replies, fmt.Sprintf(`{"channel":"chat:1","type":"chat","about":%q,"payload":%s}`, thread, payload))
 			other := r.post("chat:2", "zoe", "Hello")
-			r.db.Start()
+			r.server.Start()
 			r.awaitRow(other)
 
 			require.Equal(t, tt.replies*len(names), r.number("SELECT count(*) FROM starling.mentions"))
@@ -131,7 +131,7 @@ func TestAMemberCannotRunFarAheadOfTheDatabase(t *testing.T) {
 
 func TestABotIsNotSlowedDownByAShortOutage(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 1, withMentions)
+	r := startRoomsWithServer(t, 1, withMentions)
 	r.add("chat:1", "bot")
 	r.add("chat:2", "bot")
 	r.awaitChanges()
@@ -139,7 +139,7 @@ func TestABotIsNotSlowedDownByAShortOutage(t *testing.T) {
 	bot.enter("chat:1", "chat:2")
 	answer := bot.ask("publish", `{"channel":"chat:1","type":"chat","payload":%s}`, atAnn).get(t, "mid")
 
-	r.db.Stop()
+	r.server.Stop()
 	eventually(t, func() bool { return r.gws[0].store("quiet:1", 0) }, "the outage is noticed")
 	for range 10 {
 		bot.publishes("chat:2", 100)
@@ -149,7 +149,7 @@ func TestABotIsNotSlowedDownByAShortOutage(t *testing.T) {
 		require.Empty(t, bot.answers(200))
 		r.gws[0].metric("starling_publishers_paced_seconds_total 0")
 	}
-	r.db.Start()
+	r.server.Start()
 	r.awaitRow(r.post("chat:1", "zoe", "Hello"))
 }
 

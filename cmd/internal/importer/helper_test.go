@@ -24,10 +24,15 @@ import (
 
 const apiKey = "0123456789abcdef0123456789abcdef"
 
+// databases gives each test a database that already has the tables.
+var databases = &postgrestest.Shared{Setup: gatewaytest.CreateTables}
+
+func TestMain(m *testing.M) { gatewaytest.Main(m, databases.Close) }
+
 // A world is a gateway with its database, and a folder for the input.
 type world struct {
 	t      *testing.T
-	db     *postgrestest.Server
+	db     *postgrestest.Database
 	server *gatewaytest.Server
 	client *apiclient.Client
 	folder string
@@ -36,7 +41,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	t.Parallel()
-	w := &world{t: t, db: postgrestest.Start(t), folder: t.TempDir()}
+	w := &world{t: t, db: databases.Database(t), folder: t.TempDir()}
 	w.server = gatewaytest.Start(t, func(cfg *gateway.Config, _ *gateway.Options) {
 		cfg.Secrets = t.TempDir()
 		for name, value := range map[string]string{"KEY": apiKey, "TOKEN": "t" + apiKey, "URL": w.db.URL()} {
