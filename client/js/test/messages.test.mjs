@@ -42,7 +42,7 @@ class Fake {
   state = "joined";
   read = [];
   client = {
-    status: { memberId: "ada" }, getIdentity: () => new Identity(),
+    status: { memberId: "ada" }, getIdentity: () => new Identity(), getDevice: () => ({}),
   };
   #listeners = {};
   on(type, listener) {
