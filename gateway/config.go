@@ -147,19 +147,13 @@ func (a ListenAddress) String() string { return *a.Address }
 // Type implements [pflag.Value].
 func (a ListenAddress) Type() string { return "string" }
 
-// EnvironmentName returns the environment variable of a flag: STARLING_ and the flag's name in
-// upper case with underscores.
-func EnvironmentName(flag string) string {
-	return "STARLING_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
-}
-
-// ReadEnvironment sets all flags that were not set on the command line from their
-// [EnvironmentName]. getenv is [os.LookupEnv]. Empty variables are ignored. Errors name the
-// variable.
+// ReadEnvironment sets all flags that were not set on the command line from their variables:
+// STARLING_ and the flag's name in upper case with underscores. getenv is [os.LookupEnv]. Empty
+// variables are ignored. Errors name the variable.
 func ReadEnvironment(fs *pflag.FlagSet, getenv func(string) (string, bool)) error {
 	var errs []error
 	fs.VisitAll(func(f *pflag.Flag) {
-		name := EnvironmentName(f.Name)
+		name := "STARLING_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
 		value, _ := getenv(name)
 		value = strings.TrimSpace(string(reload.Text([]byte(value))))
 		if f.Changed || value == "" {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/cmd/internal/localcluster"
+	"github.com/starling-realtime/starling/gateway"
 )
 
 // asStarling is set for the processes that tests start, which makes this program starling.
@@ -294,6 +295,28 @@ func TestGatewayFlagsOverrideTheManifest(t *testing.T) {
 	require.Equal(t, settings.Settings{
 		Auth: settings.Auth{Type: settings.Anonymous, AllowedOrigins: []string{"http://a", "http://b"}},
 	}, cfg.Settings)
+}
+
+// configure returns the configuration of `starling gateway`, and what it prints.
+func configure(t *testing.T, env map[string]string, args ...string) (gateway.Config, string, error) {
+	t.Helper()
+	flags := gatewayFlags{cfg: gateway.DefaultConfig()}
+	fs := pflag.NewFlagSet("gateway", pflag.ContinueOnError)
+	flags.bind(fs)
+	require.NoError(t, fs.Parse(append([]string{"--mesh-listen=127.0.0.1:0"}, args...)))
+	getenv := func(name string) (string, bool) { value, ok := env[name]; return value, ok }
+	var errs bytes.Buffer
+	cfg, err := flags.config(fs, getenv, streams{err: &errs})
+	return cfg, errs.String(), err
+}
+
+// Apps and Kubernetes' Services also have variables that begin with STARLING_.
+func TestOtherVariablesAreNotRefused(t *testing.T) {
+	_, _, err := configure(t, map[string]string{
+		"STARLING_URL": "http://a", "STARLING_KEY": "a", "STARLING_API_KEY": "a",
+		"STARLING_PORT": "tcp://10.0.0.1:80", "STARLING_SERVICE_HOST": "10.0.0.1", "STARLING_HEARTBEAT_PORT": "80",
+	}, "--anonymous")
+	require.NoError(t, err)
 }
 
 func TestGatewayRespectsGOGC(t *testing.T) {

@@ -58,12 +58,10 @@ func (f *gatewayFlags) config(
 	fs *pflag.FlagSet, getenv func(string) (string, bool), std streams,
 ) (gateway.Config, error) {
 	cfg := &f.cfg
-	err := refuseRemovedVariables(getenv)
-	if err == nil && !f.ignoreVariables {
-		err = gateway.ReadEnvironment(publicFlags(fs), getenv)
-	}
-	if err != nil {
-		return *cfg, usageError{err}
+	if !f.ignoreVariables {
+		if err := gateway.ReadEnvironment(publicFlags(fs), getenv); err != nil {
+			return *cfg, usageError{err}
+		}
 	}
 	var set []string
 	if f.anonymous {

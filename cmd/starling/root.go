@@ -116,9 +116,6 @@ func unknownCommand(cmd *cobra.Command, name string) error {
 // explainFlag adds a suggestion to errors about unknown flags.
 func explainFlag(cmd *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		if name := unknown.GetSpecifiedName(); cmd.Name() == "gateway" && removedFlags[name] != "" {
-			return usageError{removedError("--"+name, name)}
-		}
 		var known []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden {

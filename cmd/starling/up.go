@@ -80,9 +80,6 @@ func newUp(std streams) *cobra.Command {
 
 // options reads the manifest and validates everything before any process is started.
 func (f *upFlags) options(set *pflag.FlagSet, std streams) (opts localcluster.Options, err error) {
-	if err := refuseRemovedVariables(os.LookupEnv); err != nil {
-		return opts, usageError{err}
-	}
 	source := cmp.Or(f.file, "demo cluster")
 	if f.file == "" {
 		fmt.Fprintln(std.err, "note: without a FILE, this is a demo cluster in which everybody may do everything")

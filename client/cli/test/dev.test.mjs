@@ -259,7 +259,6 @@ test("the gateway has the app's secrets, also after .env has changed", SLOW, asy
   await dev.prints(/Applied/);
   await backendOf(app).history('chat:1');
   await dev.stop();
-  await fails(app.starling(['dev', '--port', '0'], { STARLING_AUTH_RULES: '[]' }), /STARLING_AUTH_RULES is no longer supported/);
 });
 
 test('a command starts when .env is complete, and they end together', SLOW, async (t) => {
