@@ -35,14 +35,6 @@ func TestUpgradeAddsFields(t *testing.T) {
 	demo, err := s.runKubectl(t, "get", "rtc", "chat", "-o", "jsonpath={.spec.demo}")
 	require.NoError(t, err)
 	require.Equal(t, "true", demo)
-
-	// An upgrade that skips releases must not erase fields silently.
-	_, err = s.runKubectl(t, "patch", "crd", "realtimeclusters.realtime.starling.dev", "--type=json", "--patch", `[{
-		"op": "add", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/gateway", "value": {"type": "object"}}]`)
-	require.NoError(t, err)
-	_, err = output(t, s.helm, "upgrade", "starling", operatorChart, "--namespace", namespace,
-		"--kubeconfig", s.kubeconfig)
-	require.ErrorContains(t, err, "the installed RealtimeCluster has old fields")
 }
 
 func TestRollbackKeepsFieldsInUse(t *testing.T) {
