@@ -384,26 +384,26 @@ func TestLiveRoomsGoOnWhileAnImportHangs(t *testing.T) {
 	require.Equal(t, append(midsOf("0", "1", "2"), live), r.connect(0, "ann").scrolled())
 }
 
-// earlierRelease makes other gateways answer as those that know no imports do.
-type earlierRelease struct{ gateway.Cluster }
+// failingImports makes other gateways answer all requests about imports with an error.
+type failingImports struct{ gateway.Cluster }
 
-func (c earlierRelease) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) ([]ask.Reply, error) {
+func (c failingImports) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) ([]ask.Reply, error) {
 	return c.Cluster.Ask(ctx, strings.Replace(kind, "imports.", "unknown.", 1), body, to...)
 }
 
-func TestAnImportWaitsForTheEndOfAnUpgrade(t *testing.T) {
+func TestNoImportBeginsWhileAGatewayDoesNotAnswer(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 2, func(_ *gateway.Config, o *gateway.Options) {
 		connect := o.NewCluster
 		o.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
 			cluster, err := connect(host)
-			return earlierRelease{cluster}, err
+			return failingImports{cluster}, err
 		}
 	})
 	eventually(t, func() bool {
 		a := r.gws[0].api("POST", "/v1/import", `{"lines":[`+oldMessage("chat:1", "1", hoursAgo(1))+"]}")
 		a.problem(http.StatusServiceUnavailable, "unavailable")
-		return strings.Contains(string(a.Body), "finish the upgrade")
+		return strings.Contains(string(a.Body), "a gateway does not answer")
 	}, "the cause")
 	require.Empty(t, r.db.SQL("SELECT 1 FROM starling.messages WHERE channel = 'chat:1'"))
 }

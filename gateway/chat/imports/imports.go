@@ -97,16 +97,12 @@ func (x *Imports) Import(ctx context.Context, request *portable.Import) (portabl
 	return b.result(written), failure
 }
 
-// tellOthers passes channels to the other gateways. Without any, it only checks that they could.
-// Those of earlier releases would hide imported messages, count them as unread, and send notices.
+// tellOthers passes channels to the other gateways. Without any, it only checks that they answer.
 func (x *Imports) tellOthers(ctx context.Context, list []postgres.ImportedChannel) *protocol.Error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	results, err := askImported.Ask(ctx, x.opts.Cluster, list)
 	for _, r := range results {
-		if errors.Is(r.Err, ask.ErrUnknownKind) {
-			return unavailable("gateway " + r.Node + " has an earlier release, so finish the upgrade")
-		}
 		err = errors.Join(err, r.Err)
 	}
 	if err != nil || x.opts.History.IsCutOff() {
