@@ -6,7 +6,6 @@ import (
 )
 
 // CheckAbout returns an error if a message cannot be published with [hub.PublishOptions.About].
-// Clients of ed88f1f2 look for the word "about" in the one with [protocol.CodeUnavailable].
 func (a *Actions) CheckAbout(channel string, scope *hub.PublishOptions) *protocol.Error {
 	switch {
 	case scope.About == "":

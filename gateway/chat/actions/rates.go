@@ -155,7 +155,7 @@ func (c *Client) EarlyRetry() bool {
 	return early
 }
 
-// rateLimited names the setting, also because clients of ed88f1f2 look for "perChannel".
+// rateLimited returns an error that names the setting.
 func (a *Actions) rateLimited(limit, who string, waitMs int64) *protocol.Error {
 	a.opts.OnLimit(limit)
 	return protocol.Errorf(protocol.CodeRateLimited, "%s more often than spec.%s allows: try again later", who, limit).

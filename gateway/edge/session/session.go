@@ -395,7 +395,7 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 	}
 	if identity.MemberID != s.member {
 		return renewRefused(protocol.CodeForbidden, "the token belongs to another member: open a new connection for it").
-			Because(protocol.ReasonOtherMember, protocol.ScopeConnection) // clients of ed88f1f2 look for "another member"
+			Because(protocol.ReasonOtherMember, protocol.ScopeConnection)
 	}
 	if said, ok := errors.AsType[*auth.Error](s.server.checkIssued(&identity)); ok {
 		return renewRefused(protocol.ErrorCode(said.Code), said.Message)
