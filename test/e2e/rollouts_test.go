@@ -91,14 +91,15 @@ func (r *rollouts) create(t *testing.T) {
 	r.crowd.add(t, 14)
 }
 
-// upgradeOperator upgrades the operator of a cluster that names its image. The previous gateways
-// must work in the pods of this release.
+// upgradeOperator upgrades the operator of a cluster that names its image. Whatever fields the new
+// operator knows, it must not restart the gateways.
 func (r *rollouts) upgradeOperator(t *testing.T) {
-	image := r.deployment(t).Spec.Template.Spec.Containers[0].Image
+	pods, before := r.requirePodNames(t), r.deployment(t)
 	r.upgrade(t, r.chart)
 	r.awaitNewLeader(t)
 	r.awaitSettled(t, 2)
-	require.Equal(t, image, r.deployment(t).Spec.Template.Spec.Containers[0].Image)
+	require.Equal(t, before.Spec.Template, r.deployment(t).Spec.Template)
+	require.Equal(t, pods, r.requirePodNames(t))
 	r.crowd.awaitConnected(t)
 	require.Zero(t, r.crowd.breaks())
 }

@@ -110,12 +110,11 @@ func (s *serving) upgradeDuringHold(t *testing.T) {
 	old := s.requirePodNames(t)
 	s.edit(t, func(spec *v1alpha1.RealtimeClusterSpec) { useDatabase(spec, "typo") })
 	s.held = s.awaitOut(t, old)
-	// Each operator has its own template, which inherits the hold, and only replaces the held gateway.
+	// Both operators write the same template, so each one continues the hold with the same pod.
 	for _, change := range []func(*testing.T){s.followUpgrade, s.followRollback, s.followUpgrade} {
 		change(t)
 		s.awaitNewLeader(t)
-		s.awaitGone(t, s.held.Name)
-		s.held = s.awaitOut(t, old)
+		require.Equal(t, s.held.Name, s.awaitOut(t, old).Name)
 		s.awaitCondition(t, v1alpha1.ConditionDegraded, controllers.ReasonRolloutHeld, "storage.postgres")
 		s.stay(t, 5*time.Second, false, []string{s.held.Name})
 	}
