@@ -105,8 +105,8 @@ func needsPython(t *testing.T) string {
 func needsPackage(t *testing.T, name string) {
 	t.Helper()
 	needsProgram(t, "npm")
-	if name == "ui" {
-		needsPackage(t, "js")
+	if dependency, ok := map[string]string{"ui": "js", "native": "ui"}[name]; ok {
+		needsPackage(t, dependency)
 	}
 	once(t, "client/"+name, func(string) string {
 		run(t, root, "bash", "-ec", ". hack/node.sh; build_client client/"+name)

@@ -7,20 +7,40 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// TestGoClient runs the tests of the release's Go client with today's gateway.
+// For every change, these tests of the release's clients run with today's gateway. With ALL=1, all
+// of them do. The samples are fixed, so their cost does not grow as the code changes.
+var (
+	goSample = []string{
+		"TestTwoClients", "TestPresenceModes", "TestChangesOnGateways", "TestPiecesArriveOnceAndInOrder",
+		"TestANewRoleReachesAJoinedClient", "TestMentionsAreCountedListedAndCleared", "TestBlockClosesARoomOfTwo",
+		"TestAModeratorListsAndClosesWhatWasReported", "TestAMemberRegistersAndRemovesADevice",
+	}
+	javaScriptSample = []string{"backend", "blocks", "edits", "reports"}
+	pythonSample     = []string{
+		"tests/test_backend.py::test_it_makes_every_request_of_the_openapi_document_with_every_field",
+		"tests/test_writer.py::test_a_clients_stop_leaves_the_block",
+	}
+)
+
+// TestGoClient runs tests of the release's Go client with today's gateway.
 func TestGoClient(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
-	folder := withTodaysGateway(t)
-	// Without rules, tokens need channels, as the changelog says.
-	amend(t, folder+"/client/changes_test.go", `"sub": member, "exp"`, `"sub": member, "channels": []string{"*"}, "exp"`)
-	run(t, folder, "go", "test", "-vet=off", "-timeout=10m", "./client")
+	args := []string{"test", "-v", "-vet=off", "-ldflags=-s -w", "-timeout=10m", "./client"}
+	if !runsAll() {
+		args = append(args, "-run=^("+strings.Join(goSample, "|")+")$")
+	}
+	out := run(t, withTodaysGateway(t), "go", args...)
+	for _, name := range goSample {
+		require.Contains(t, out, "--- PASS: "+name+" ")
+	}
 }
 
 // withTodaysGateway returns a new folder with the release, in which the gateway's packages are
@@ -29,7 +49,7 @@ func withTodaysGateway(t *testing.T) string {
 	t.Helper()
 	folder := latest.extract(t)
 	update(t, folder, `^(go\.(mod|sum)$|(api|config|gateway|hub|internal)/)`,
-		`^internal/(freeport|gatewaytest|localcluster|postgrestest)/`)
+		`^(gateway/gatewaytest|internal/(freeport|postgrestest))/`)
 	return folder
 }
 
@@ -62,45 +82,40 @@ func update(t *testing.T, folder, paths, except string) {
 	}
 }
 
-// TestJavaScriptClient runs those tests of the release's client that use gateways, with today's.
+// TestJavaScriptClient runs tests of the release's client that use gateways, with today's.
 func TestJavaScriptClient(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
-	needsPackage(t, "js")
-	args := []string{
-		"STARLING=" + build(t, root, "starling"), "node", "--test", "--test-reporter=spec", "--test-concurrency=4",
-	}
 	client := latest.withClient(t) + "/client/js"
 	// The API grows, so a released client lacks some of its fields.
 	amend(t, client+"/test/backend.test.mjs", "assert.deepEqual(forgotten, []);", "")
-	// Tokens without channels need a rule, as the changelog says.
-	amend(t, client+"/test/lib/gateways.mjs", "seconds, ...more }", "seconds, everywhere: !more?.channels, ...more }")
-	amend(t, client+"/test/lib/gateways.mjs", "keys: ${keys}}}`", `keys: ${keys}}, rules: [{channels: ["*"],
-		allow: [join, publish, presence, typing, history], to: {type: Claim, claim: everywhere, values: ["true"]}}]}`+"`")
 	tests, err := filepath.Glob(client + "/test/*.test.mjs")
 	require.NoError(t, err)
+	var chosen []string
 	for _, path := range tests {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
-		if bytes.Contains(text, []byte("lib/gateways.mjs")) {
-			args = append(args, path)
+		isInSample := slices.Contains(javaScriptSample, strings.TrimSuffix(filepath.Base(path), ".test.mjs"))
+		if bytes.Contains(text, []byte("lib/gateways.mjs")) && (isInSample || runsAll()) {
+			chosen = append(chosen, path)
 		}
 	}
-	require.Greater(t, len(args), 6)
-	run(t, client, "env", args...)
+	require.GreaterOrEqual(t, len(chosen), len(javaScriptSample))
+	runScript(t, client, append([]string{"node", "--test", "--test-reporter=spec", "--test-concurrency=4"}, chosen...)...)
 }
 
-// TestPythonPackage runs the tests of the release's package with today's gateway, except for those
-// of how it is built.
+// TestPythonPackage runs tests of the release's package with today's gateway.
 func TestPythonPackage(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	folder := latest.extract(t) + "/client/python"
 	// The API grows, so a released package lacks some of its fields.
 	amend(t, folder+"/tests/test_backend.py", "assert list(forgotten(", "_ = list(forgotten(")
-	// Without rules, tokens need channels, as the changelog says.
-	amend(t, folder+"/tests/test_writer.py", `(TOKEN_SECRET, "ann")`, `(TOKEN_SECRET, "ann", channels=["*"])`)
-	run(t, folder, "env", "STARLING="+build(t, root, "starling"), needsPython(t), "-m", "pytest", "--ignore=tests/test_package.py")
+	tests := pythonSample
+	if runsAll() {
+		tests = []string{"--ignore=tests/test_package.py"} // those are about how it is built
+	}
+	runScript(t, folder, append([]string{needsPython(t), "-m", "pytest"}, tests...)...)
 }
 
 // withClient is like extract, but the JavaScript client is built.

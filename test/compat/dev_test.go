@@ -7,9 +7,11 @@ func TestDevFolder(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	needsPackage(t, "cli")
-	today, now := absolute(t, root), build(t, root, "starling")
-	eachBuilt(t, firstWithRoles, func(t *testing.T, r release) {
-		run(t, r.cli(t), "node", today+"/test/compat/testdata/dev.mjs",
-			build(t, r.source(t), "starling"), today+"/client/cli/bin/starling.js", now)
+	script := absolute(t, "testdata/dev.mjs")
+	eachSince(t, firstWithRoles, func(t *testing.T, r release) {
+		archive := fixture(t, "dev/"+string(r)+".tar.zst", func(path string) {
+			run(t, r.cli(t), "env", "STARLING="+build(t, r.source(t), "starling"), "node", script, "write", path)
+		})
+		run(t, root+"/client/cli", "env", "STARLING="+build(t, root, "starling"), "node", script, "open", archive)
 	})
 }

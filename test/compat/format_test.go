@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"flag"
 	"fmt"
 	"net/http"
 	"os"
@@ -15,8 +14,6 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-var rewrite = flag.Bool("update", false, "let the release write the files in testdata again")
-
 // A dump has tables that a release has written, in testdata/NAME.sql. NAME.json has what the
 // release has answered about them.
 type dump struct {
@@ -26,6 +23,10 @@ type dump struct {
 	fill    func(t *testing.T, folder string, c *cluster)
 	answers func(t *testing.T, folder string, g *gateway) object
 	flags   []string
+	// refresh is SQL that makes rows recent which would have expired by now. It may be empty.
+	refresh string
+	// check tests what the answers don't show. It may be nil.
+	check func(t *testing.T, g *gateway, service *pushService)
 }
 
 // TestFormats checks that the databases of the releases open whole, and that their migrations are
@@ -34,24 +35,30 @@ func TestFormats(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	now := build(t, root, "starling")
+	fresh := tables(newDatabase(t, now))
 	for _, d := range []dump{
-		{"format-1", firstWithStorage, fillMessages, messageAnswers, nil},
-		{"format-4", firstWithRooms, fillRooms, roomAnswers, nil},
-		{"format-7", firstWithNotices, fillRooms, roomAnswers, nil},
-		{"format-10", firstWithRoles, fillRoles, roleAnswers, nil},
-		{"format-14", firstWithFiles, fillFiles, fileAnswers, withFiles},
+		{name: "format-1", release: firstWithStorage, fill: fillMessages, answers: messageAnswers},
+		{name: "format-4", release: firstWithRooms, fill: fillRooms, answers: roomAnswers},
+		{name: "format-7", release: firstWithNotices, fill: fillRooms, answers: roomAnswers},
+		{name: "format-10", release: firstWithRoles, fill: fillRoles, answers: roleAnswers},
+		{name: "format-14", release: firstWithFiles, fill: fillFiles, answers: fileAnswers, flags: withFiles},
+		{
+			name: "format-24", release: firstWithImports, fill: fillModeration, answers: moderationAnswers,
+			flags: withModeration, refresh: refreshModeration, check: checkModeration,
+		},
 	} {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel()
 			if *rewrite {
 				d.write(t)
 			}
-			d.test(t, now)
+			d.test(t, now, fresh)
 		})
 	}
 }
 
-func (d dump) test(t *testing.T, now string) {
+// test opens the dump with a program. fresh are the tables of a new database.
+func (d dump) test(t *testing.T, now string, fresh []string) {
 	statements, err := os.ReadFile("testdata/" + d.name + ".sql")
 	require.NoError(t, err)
 	answers, err := os.ReadFile("testdata/" + d.name + ".json")
@@ -59,13 +66,17 @@ func (d dump) test(t *testing.T, now string) {
 
 	db := postgrestest.Start(t)
 	db.SQL(string(statements))
+	if d.refresh != "" {
+		db.SQL(d.refresh)
+	}
 	rows := watchRows(db)
 	stored := rows()
 	require.Greater(t, len(stored), 100)
 	waiting := db.SQL("SELECT mid FROM starling.outbox ORDER BY id")
 	require.Len(t, waiting, 2)
 
-	c := newCluster(t, db, d.flags...)
+	service := newPushService(t, http.StatusOK)
+	c := newCluster(t, db, append(slices.Clone(d.flags), service.flag())...)
 	c.start(t, "new", now)
 	g := c.gateways[0]
 	want := parse(t, answers)
@@ -75,6 +86,9 @@ func (d dump) test(t *testing.T, now string) {
 			db.SQL("SELECT mid FROM starling.messages WHERE channel = 'kept:outbox' ORDER BY at, boot, number"))
 	})
 	require.Equal(t, stored, rows())
+	if d.check != nil {
+		d.check(t, g, service)
+	}
 
 	// An author can go on editing a message that only the database has.
 	long := g.pages(t, "kept:long")
@@ -87,7 +101,6 @@ func (d dump) test(t *testing.T, now string) {
 	require.Equal(t, long.messages, g.pages(t, long.channel).messages)
 
 	// Whatever changes in a released migration only reaches new databases.
-	fresh := tables(newDatabase(t, now))
 	eventually(t, func() error {
 		return differ("never change a released migration, add one: updated and new tables", tables(db), fresh)
 	})
@@ -113,7 +126,8 @@ func watchRows(db *postgrestest.Server) func() []string {
 		SELECT format('SELECT (%s)::text FROM starling.%I WHERE channel <> %L ORDER BY 1',
 			string_agg(quote_ident(column_name), ', '), table_name, 'kept:outbox')
 		FROM information_schema.columns
-		WHERE table_schema = 'starling' AND table_name IN ('messages', 'reads', 'memberships', 'room_data', 'thread_reads')
+		WHERE table_schema = 'starling'
+			AND table_name IN ('messages', 'reads', 'memberships', 'room_data', 'thread_reads', 'reports')
 		GROUP BY table_name`)
 	return func() (rows []string) {
 		for _, query := range queries {

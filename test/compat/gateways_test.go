@@ -22,12 +22,14 @@ func TestGateways(t *testing.T) {
 	t.Run("upgrade and rollback", func(t *testing.T) { testUpgrade(t, before, now) })
 	t.Run("rooms and open messages", func(t *testing.T) { testRooms(t, before, now) })
 	t.Run("mentions, files and search", func(t *testing.T) { testFiles(t, before, now) })
+	t.Run("imports, blocks and reports", func(t *testing.T) { testModeration(t, before, now) })
 	t.Run("notices that wait", func(t *testing.T) { testNotices(t, before, now) })
 	t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
 }
 
 // TestOffsetsOfVersion1 stops a cluster of the last release that has issued them, and returns with
-// them to one of today.
+// them to one of today. Offsets expire after a day, so no fixture can replace this build. For every
+// change, TestSavedOffsetsOfVersion1 in gateway/store/history/log covers them.
 func TestOffsetsOfVersion1(t *testing.T) {
 	needsAll(t)
 	t.Parallel()

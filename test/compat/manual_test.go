@@ -48,22 +48,33 @@ func runScript(t *testing.T, folder string, command ...string) {
 	run(t, folder, "env", append([]string{"CI=true", "STARLING=" + build(t, root, "starling")}, command...)...)
 }
 
-// TestManual runs and type-checks the code blocks of the release's pages with today's packages and
-// gateway, as its test/manual/README.md describes.
+// pageSample has the pages whose blocks run for every change. With ALL=1, those of all pages do.
+var pageSample = []string{"docs/javascript/message-list.md", "docs/messages.md", "docs/rooms.md"}
+
+// TestManual runs the code blocks of the release's pages with today's packages and gateway, as its
+// test/manual/README.md describes. It always type-checks those of all pages.
 func TestManual(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	needsPython(t)
 	// The README of @starling/cli is today's.
 	all := slices.DeleteFunc(pages(t), func(path string) bool { return strings.HasPrefix(path, "client/cli/") })
-	runScript(t, upgraded(t), append([]string{"test/manual/run.sh"}, all...)...)
+	folder := upgraded(t)
+	if runsAll() {
+		runScript(t, folder, append([]string{"test/manual/run.sh"}, all...)...)
+		return
+	}
+	runScript(t, folder, append([]string{"test/manual/run.sh"}, pageSample...)...)
+	run(t, folder+"/test/manual", "node", append([]string{absolute(t, "testdata/types.mjs")}, all...)...)
 }
 
-// TestExamples uses the release's examples with today's packages and gateway.
+// TestExamples uses the release's examples with today's packages and gateway. Without ALL=1, it
+// only runs the manual's blocks for Python, and compiles those for Go.
 func TestExamples(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	t.Run("TypeScript", func(t *testing.T) {
+		needsAll(t)
 		t.Parallel()
 		folder := upgraded(t)
 		for _, app := range []string{"chat", "ai-chat", "next"} {
@@ -71,20 +82,19 @@ func TestExamples(t *testing.T) {
 			run(t, folder+"/examples/"+app, "node_modules/.bin/tsc", "--noEmit")
 		}
 		t.Run("in a browser", func(t *testing.T) {
-			needsAll(t)
 			needsChromium(t)
-			// As the changelog says, a label is new, late retries are safe, and writing needs a token.
-			tests := folder + "/test/browser/react-chat.test.mjs"
-			amend(t, tests, "'Boarding').getByText('Not sent:", "'Boarding').getByText('Not confirmed:")
-			amend(t, tests, "test('a message whose answer was lost", "test.skip('a message whose answer was lost")
-			amend(t, tests, "test('a message from before the first token", "test.skip('a message from before the first token")
 			runScript(t, folder, "test/browser/run.sh", "react-chat.test.mjs", "ai-chat.test.mjs")
 		})
 	})
 	t.Run("Python", func(t *testing.T) {
 		t.Parallel()
-		runScript(t, upgraded(t)+"/client/python", needsPython(t), "-m", "pytest",
-			"tests/test_receive.py::test_the_code_in_the_docs_works", "tests/test_receive.py::test_the_example_works")
+		folder := latest.extract(t)
+		update(t, folder, `^client/python/src/`, `^$`)
+		args := []string{needsPython(t), "-m", "pytest", "tests/test_receive.py::test_the_code_in_the_docs_works"}
+		if runsAll() {
+			args = append(args, "tests/test_receive.py::test_the_example_works")
+		}
+		runScript(t, folder+"/client/python", args...)
 	})
 	// Each block of Go in the manual is in one of these files.
 	t.Run("Go", func(t *testing.T) {
@@ -98,7 +108,13 @@ func TestExamples(t *testing.T) {
 			}
 		}
 		update(t, folder, `^client/[^/]*\.go$`, `_test\.go$`)
-		run(t, folder, "go", "test", "-vet=off", "-timeout=10m", "./client", "./examples/...")
+		if runsAll() {
+			run(t, folder, "go", "test", "-vet=off", "-ldflags=-s -w", "-timeout=10m", "./client", "./examples/...")
+			return
+		}
+		// Unlike `go build`, these commands link nothing.
+		run(t, folder, "go", "list", "-export", "./examples/...")
+		run(t, folder, "go", "list", "-export", "-test", "./client")
 	})
 }
 

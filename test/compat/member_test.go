@@ -93,8 +93,16 @@ func (m *member) publish(t *testing.T, text string) message {
 	return sent
 }
 
-// request returns the reply, and repeats the request while the gateway is unavailable.
-func (m *member) request(t *testing.T, typ string, payload object) (reply body) {
+// request is like ask, but fails the test if the gateway refuses.
+func (m *member) request(t *testing.T, typ string, payload object) body {
+	t.Helper()
+	reply := m.ask(t, typ, payload)
+	require.Empty(t, reply.Code, "%s %v at %s", typ, payload, m.at.Name)
+	return reply
+}
+
+// ask returns the reply or the error, and repeats the request while the gateway is unavailable.
+func (m *member) ask(t *testing.T, typ string, payload object) (reply body) {
 	t.Helper()
 	eventually(t, func() error {
 		require.NoError(t, m.conn.Write(1, typ, payload))
@@ -106,7 +114,6 @@ func (m *member) request(t *testing.T, typ string, payload object) (reply body) 
 		}
 		return nil
 	})
-	require.Empty(t, reply.Code, "%s %v at %s", typ, payload, m.at.Name)
 	return reply
 }
 

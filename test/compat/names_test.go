@@ -90,54 +90,93 @@ func wordsIn(t *testing.T, folder, files string) map[string]string {
 	return set(found)
 }
 
+// commands has the flags of each command, such as "starling up".
+type commands = map[string]map[string]flagInfo
+
+type flagInfo struct {
+	Default string `json:"default,omitempty"`
+	// Example is a valid value.
+	Example string `json:"example,omitempty"`
+}
+
+// TestCommands compares the commands and flags that the release's manual shows, and their defaults.
 func TestCommands(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
+	released := recorded(t, "commands", func() commands {
+		all := commands{}
+		for _, name := range []string{"starling", "starling-operator", "kubectl-starling"} {
+			listCommands(t, all, shown(t), build(t, latest.source(t), name))
+		}
+		return all
+	})
+	require.Contains(t, released["starling gateway"], "--secrets")
 	var found []string
-	for _, name := range []string{"starling", "starling-operator", "kubectl-starling"} {
-		found = append(found, commandBreaks(t, build(t, latest.source(t), name), build(t, root, name))...)
+	for name, flags := range released {
+		words := strings.Fields(name)
+		found = append(found, commandBreaks(t, build(t, root, words[0]), words[1:], flags)...)
 	}
+	slices.Sort(found)
 	check(t, "commands", found)
-	require.Contains(t, commandBreaks(t, build(t, root, "starling"), build(t, root, "starling-operator")),
-		"starling-operator up: removed")
+
+	now := build(t, root, "starling")
+	require.Equal(t, []string{"starling down: removed"}, commandBreaks(t, now, []string{"down"}, nil))
+	require.ElementsMatch(t,
+		[]string{"starling gateway --gone: removed", "starling gateway --secrets: changed from a to "},
+		commandBreaks(t, now, []string{"gateway"}, map[string]flagInfo{"--gone": {}, "--secrets": {Default: "a"}}))
 }
 
-// commandBreaks returns the commands and flags of a program that the manual shows and a newer one
-// does not accept, and their changed defaults.
-func commandBreaks(t *testing.T, before, now string) []string {
+// listCommands adds a command of a program and those below it, as far as the manual shows them.
+func listCommands(t *testing.T, all commands, inManual map[string]bool, program string, command ...string) {
 	t.Helper()
-	var found []string
-	inManual := shown(t)
-	var visit func(command ...string)
-	visit = func(command ...string) {
-		name := strings.Join(append([]string{filepath.Base(now)}, command...), " ")
-		help := run(t, "", before, append(command, "--help")...)
-		newer, err := try(t, "", now, append(command, "--help")...)
-		if err != nil || len(command) > 0 && !strings.Contains(newer, " "+strings.Join(command, " ")) {
-			found = append(found, name+": removed")
-			return
-		}
-		defaults := flagDefaults(newer)
-		for flag, value := range flagDefaults(help) {
-			if !inManual[flag] {
-				continue
-			}
-			if _, err := try(t, "", now, append(command, flag+"="+example(help, flag), "--help")...); err != nil {
-				found = append(found, name+" "+flag+": removed")
-			} else if newer, ok := defaults[flag]; ok && newer != value {
-				found = append(found, fmt.Sprintf("%s %s: changed from %s to %s", name, flag, value, newer))
-			}
-		}
-		_, list, _ := strings.Cut(help, "Available Commands:\n")
-		list, _, _ = strings.Cut(list, "\n\n")
-		for line := range strings.Lines(list) {
-			if next := strings.Fields(line)[0]; inManual[next] {
-				visit(append(slices.Clone(command), next)...)
-			}
+	help, flags := run(t, "", program, append(command, "--help")...), map[string]flagInfo{}
+	for flag, value := range flagDefaults(help) {
+		if inManual[flag] {
+			flags[flag] = flagInfo{Default: value, Example: example(help, flag)}
 		}
 	}
-	visit()
-	slices.Sort(found)
+	all[commandName(program, command)] = flags
+	_, list, _ := strings.Cut(help, "Available Commands:\n")
+	list, _, _ = strings.Cut(list, "\n\n")
+	for line := range strings.Lines(list) {
+		if next := strings.Fields(line)[0]; inManual[next] {
+			listCommands(t, all, inManual, program, append(slices.Clone(command), next)...)
+		}
+	}
+}
+
+func commandName(program string, command []string) string {
+	return strings.Join(append([]string{filepath.Base(program)}, command...), " ")
+}
+
+// commandBreaks returns the flags of a released command that a program does not accept, and their
+// changed defaults.
+func commandBreaks(t *testing.T, program string, command []string, flags map[string]flagInfo) (found []string) {
+	t.Helper()
+	name := commandName(program, command)
+	helpWith := func(flags ...string) (string, error) {
+		return try(t, "", program, slices.Concat(command, flags, []string{"--help"})...)
+	}
+	help, err := helpWith()
+	if err != nil || len(command) > 0 && !strings.Contains(help, " "+strings.Join(command, " ")) {
+		return []string{name + ": removed"}
+	}
+	accepts := func(names ...string) bool {
+		var args []string
+		for _, flag := range names {
+			args = append(args, flag+"="+flags[flag].Example)
+		}
+		_, err := helpWith(args...)
+		return err == nil
+	}
+	defaults, acceptsAll := flagDefaults(help), accepts(slices.Collect(maps.Keys(flags))...)
+	for flag, released := range flags {
+		if !acceptsAll && !accepts(flag) {
+			found = append(found, name+" "+flag+": removed")
+		} else if newer, ok := defaults[flag]; ok && newer != released.Default {
+			found = append(found, fmt.Sprintf("%s %s: changed from %s to %s", name, flag, released.Default, newer))
+		}
+	}
 	return found
 }
 

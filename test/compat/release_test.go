@@ -21,10 +21,14 @@ type release string
 
 // latest is the release whose programs, clients and gateways must work with today's. hack/lib.sh
 // names it, too.
-const latest release = "ed88f1f2"
+const latest = firstWithImports
 
-// Of earlier releases, only the data must open.
+// The data of all these releases must open.
 const (
+	// firstWithImports has tables of format 24, exports, IndexedDB and the package for phones.
+	firstWithImports release = "0841959b"
+	// lastWithTabStorage has tables of format 14, and keeps unsent messages in sessionStorage.
+	lastWithTabStorage release = "ed88f1f2"
 	// firstWithFiles has tables of format 14, mentions, search and the custom elements.
 	firstWithFiles release = "86969ebb"
 	// firstWithRoles has tables of format 10, the components and `starling dev`.
@@ -42,21 +46,14 @@ const (
 // eachSince runs a test of stored data for a release and all later ones, newest first.
 func eachSince(t *testing.T, oldest release, test func(*testing.T, release)) {
 	t.Helper()
-	all := []release{latest, firstWithFiles, firstWithRoles, firstWithNotices, firstWithRooms, firstWithStorage, first}
+	all := []release{
+		firstWithImports, lastWithTabStorage, firstWithFiles, firstWithRoles, firstWithNotices, firstWithRooms,
+		firstWithStorage, first,
+	}
+	require.Equal(t, latest, all[0], "add the latest release to this list")
 	for _, r := range all[:slices.Index(all, oldest)+1] {
 		t.Run(string(r), func(t *testing.T) { test(t, r) })
 	}
-}
-
-// eachBuilt is like eachSince, for tests that build the release.
-func eachBuilt(t *testing.T, oldest release, test func(*testing.T, release)) {
-	t.Helper()
-	eachSince(t, oldest, func(t *testing.T, r release) {
-		if r != latest {
-			needsAll(t)
-		}
-		test(t, r)
-	})
 }
 
 func needsCompat(t *testing.T) {
@@ -66,10 +63,13 @@ func needsCompat(t *testing.T) {
 	}
 }
 
+// runsAll reports whether the release's own suites run completely.
+func runsAll() bool { return os.Getenv("CHECK_COMPAT") == "all" }
+
 func needsAll(t *testing.T) {
 	t.Helper()
-	if os.Getenv("CHECK_COMPAT") != "all" {
-		t.Skip("run `make check-compat RELEASES=all`")
+	if !runsAll() {
+		t.Skip("run `make check-compat ALL=1`")
 	}
 }
 

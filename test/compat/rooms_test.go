@@ -28,11 +28,8 @@ func testRooms(t *testing.T, before, now string) {
 		second := c.gateways[1]
 		useRoom(t, fmt.Sprint("kept:there:", i), first, second)
 		useRoom(t, fmt.Sprint("kept:back:", i), second, first)
-		if next.program == now {
-			useMark(t, "kept:upgrade", second, first)
-		} else {
-			useMark(t, "kept:rollback", first, second)
-		}
+		useMark(t, fmt.Sprint("kept:marked-there:", i), first, second)
+		useMark(t, fmt.Sprint("kept:marked-back:", i), second, first)
 		second.end(t, first.open(t, "kept:ai"))
 		first.end(t, second.open(t, "kept:ai"))
 		c.stop(t, first.Name)
@@ -76,29 +73,28 @@ func useRoom(t *testing.T, channel string, here, there *gateway) {
 	}
 }
 
-// useMark marks a room as unread at today's gateway. The release's gateway ignores the mark, but a
-// further read there ends it.
-func useMark(t *testing.T, channel string, today, released *gateway) {
+// useMark marks a room as unread at one gateway, and clears the mark with a read at the other one.
+func useMark(t *testing.T, channel string, here, there *gateway) {
 	t.Helper()
-	released.api(t, http.MethodPut, "/channels/"+channel+"/memberships/"+channel, nil, nil)
-	awaitTotal := func(g *gateway, want int) {
+	there.api(t, http.MethodPut, "/channels/"+channel+"/memberships/"+channel, nil, nil)
+	awaitTotal := func(want int) {
 		t.Helper()
-		eventually(t, func() error {
-			var inbox struct{ Unread int }
-			g.api(t, http.MethodGet, "/members/"+channel+"/inbox", nil, &inbox)
-			return differ("total at "+g.Name, want, inbox.Unread)
-		})
+		for _, g := range []*gateway{here, there} {
+			eventually(t, func() error {
+				var inbox struct{ Unread int }
+				g.api(t, http.MethodGet, "/members/"+channel+"/inbox", nil, &inbox)
+				return differ("total at "+g.Name, want, inbox.Unread)
+			})
+		}
 	}
-	m := today.connect(t, channel)
+	m := here.connect(t, channel)
 	defer m.close()
 	m.request(t, "membership", object{"channel": channel, "markedUnread": true})
-	awaitTotal(today, 1)
-	awaitTotal(released, 0)
+	awaitTotal(1)
 	var last struct{ MID string }
-	released.api(t, http.MethodPost, "/channels/"+channel+"/publish", object{"type": "message"}, &last)
-	awaitTotal(released, 1)
-	released.api(t, http.MethodPost, "/members/"+channel+"/read", object{"channel": channel, "mid": last.MID}, nil)
-	awaitTotal(today, 0)
+	there.api(t, http.MethodPost, "/channels/"+channel+"/publish", object{"type": "message"}, &last)
+	there.api(t, http.MethodPost, "/members/"+channel+"/read", object{"channel": channel, "mid": last.MID}, nil)
+	awaitTotal(0)
 }
 
 // fillRooms adds memberships, threads and AI chats to what fillMessages stores.

@@ -187,9 +187,7 @@ properties:
 
 // Removing any field of the real schemas is noticed, wherever it is.
 func TestRemovals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compares the whole schemas once for each object in them")
-	}
+	needsAll(t) // it compares the whole schemas once for each object in them
 	for _, path := range []string{
 		"config/crd/bases/realtime.starling.dev_realtimeclusters.yaml", "gateway/edge/httpapi/openapi.json",
 	} {

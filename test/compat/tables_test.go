@@ -45,12 +45,8 @@ func metrics(page []byte) map[string]string {
 }
 
 func TestMetrics(t *testing.T) {
-	before, after := map[string]string{}, map[string]string{}
-	for _, page := range []string{"docs/metrics.md", "docs/kubernetes.md"} { // the operator's have moved
-		released, current := latest.both(t, page)
-		maps.Copy(before, metrics(released))
-		maps.Copy(after, metrics(current))
-	}
+	released, current := latest.both(t, "docs/metrics.md")
+	before, after := metrics(released), metrics(current)
 	require.Contains(t, before, "starling_connections")
 	require.Contains(t, before, "starling_operator_replicas")
 	check(t, "metrics", missing(before, after))
