@@ -13,7 +13,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
-	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -94,7 +93,6 @@ func intrude(t *testing.T, n *node, cluster string, keys []keyring.Key, versions
 	s, err := link.NewSender(link.SenderConfig{
 		Self: link.Self{
 			Cluster: cluster, Boot: boot, Node: "mallory", Advertise: "127.0.0.1:1", Versions: versions,
-			Features: wire.UnreadFeatures,
 		},
 		Peer: n.boot, TLS: func() *tls.Config { return ring.ClientConfig(n.boot) }, Timing: fastTiming(),
 		Dial: func(ctx context.Context) (net.Conn, error) {

@@ -144,7 +144,7 @@ func (m *Mesh) advertised() (netip.AddrPort, error) {
 func (m *Mesh) introduce(advertise netip.AddrPort) error {
 	m.self = link.Self{
 		Cluster: m.cfg.Cluster, Boot: m.cfg.Boot, Node: m.cfg.Node, Advertise: advertise.String(),
-		AppVersion: m.cfg.AppVersion, Features: wire.UnreadFeatures,
+		AppVersion: m.cfg.AppVersion,
 	}
 	for _, s := range m.cfg.States {
 		m.self.Features |= s.Features()

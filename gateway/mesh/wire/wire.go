@@ -29,20 +29,13 @@ func (l Lane) FirstByte() byte { return link.FirstByte + byte(l) }
 const FirstCallback = link.FirstByte + byte(Lanes)
 
 // Feature bits, which gateways exchange when they connect. They differ with a gateway's settings.
+// Release 0841959b also sends the other bits up to 1<<12, so a new one must be higher.
 const (
 	// FeatureHistory means that the gateway stores messages.
 	FeatureHistory = 1 << 1
 	// FeatureDeletions means that the gateway has a database, and exchanges marks for recent
 	// deletions.
 	FeatureDeletions = 1 << 5
-)
-
-// Only ed88f1f2 reads these bits. Without them, it refuses a gateway, or withholds frames from it.
-const (
-	// UnreadFeatures are sent by every gateway.
-	UnreadFeatures = 1<<0 | 1<<3 | 1<<10
-	// UnreadHistoryFeatures are sent with FeatureHistory.
-	UnreadHistoryFeatures = 1<<2 | 1<<4 | 1<<6 | 1<<11 | 1<<12
 )
 
 const (

@@ -36,7 +36,5 @@ func TestWireFormat(t *testing.T) {
 	require.Equal(t, "d7d8d9", hex.EncodeToString([]byte{
 		wire.Presence.FirstByte(), wire.Messages.FirstByte(), wire.FirstCallback,
 	}))
-	require.Equal(t, []int{0x2, 0x20, 0x409, 0x1854}, []int{
-		wire.FeatureHistory, wire.FeatureDeletions, wire.UnreadFeatures, wire.UnreadHistoryFeatures,
-	})
+	require.Equal(t, []int{0x2, 0x20}, []int{wire.FeatureHistory, wire.FeatureDeletions})
 }

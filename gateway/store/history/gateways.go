@@ -17,7 +17,7 @@ import (
 )
 
 // Features implements [replica.State].
-func (*History) Features() uint64 { return wire.FeatureHistory | wire.UnreadHistoryFeatures }
+func (*History) Features() uint64 { return wire.FeatureHistory }
 
 // Knows implements [replica.State].
 func (*History) Knows(k link.Kind) bool {
