@@ -167,9 +167,6 @@ func (s *server) store(channel string, n int) (partial bool) {
 // While the database does not answer, is restarted or has lost its last messages, clients get new
 // messages as always. Later, the database has all of them.
 func TestDatabaseFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts and stops a database for a while")
-	}
 	t.Parallel()
 	db := postgrestest.Start(t)
 	gws := serveCluster(t, 2, keepIn(t, db.Pool()))
@@ -218,9 +215,6 @@ func TestDatabaseFaults(t *testing.T) {
 
 // While the database takes no messages, /status says why, without the password.
 func TestStatusSaysWhyMessagesAreNotKept(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until a database has failed for a while")
-	}
 	t.Parallel()
 	db := postgrestest.Start(t)
 	var book logBook

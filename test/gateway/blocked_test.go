@@ -13,9 +13,6 @@ import (
 // The gateway uses a pooler, so it does not know the process IDs of its own sessions.
 func TestTheSessionThatBlocksStoringIsNamed(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits until a write has timed out")
-	}
 	db := databases.Database(t)
 	g := serveCluster(t, 1, keepIn(t, db.Pool()))[0]
 	g.publishNumbers("chat", 1, 1)

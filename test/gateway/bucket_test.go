@@ -44,9 +44,6 @@ type s3Server struct {
 
 func startS3(t *testing.T) *s3Server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts SeaweedFS")
-	}
 	weed, err := exec.LookPath("weed")
 	if err != nil {
 		need.Missing(t, "needs SeaweedFS, which `make test ALL=1` installs")

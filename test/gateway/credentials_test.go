@@ -90,9 +90,6 @@ func TestCheckSecretsNamesTheField(t *testing.T) {
 }
 
 func TestCheckSecretsWaitsHalfAMinuteForTheDatabase(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a timeout")
-	}
 	t.Parallel()
 	db, cfg := postgrestest.Start(t), valid()
 	keepIn(t, db.URL())(&cfg, nil)

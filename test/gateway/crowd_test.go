@@ -44,9 +44,6 @@ func TestACrowdGetsItsRooms(t *testing.T) {
 // After a gap, everybody would load their rooms again.
 func TestASlowStartCausesNoGap(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits for a slow database")
-	}
 	r := startRooms(t, 1)
 	r.add("chat:1", "ann")
 	r.db.SQL(`SELECT starling.publish('chat:1', 'chat', n) FROM generate_series(1, 500) n`)

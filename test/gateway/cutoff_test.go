@@ -47,9 +47,6 @@ func withDeaf(histories *[]*deafHistory) func(*gateway.Config, *gateway.Options)
 
 // The other side of a split may have messages that the table has lost.
 func TestAnInboxIsRefusedRightAfterAFailoverDuringASplit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until the other side has had time to write")
-	}
 	t.Parallel()
 	var histories []*deafHistory
 	r := startRooms(t, 2, withDeaf(&histories))
@@ -72,9 +69,6 @@ func TestAnInboxIsRefusedRightAfterAFailoverDuringASplit(t *testing.T) {
 
 // No supervisor restarts an embedded gateway. Its clients must not stay where no messages arrive.
 func TestAnEmbeddedGatewayThatWasCutOffMovesItsClientsAndAsksForARestart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until the gateway is given up")
-	}
 	t.Parallel()
 	var histories []*deafHistory
 	gws := serveCluster(t, 3, func(cfg *gateway.Config, opts *gateway.Options) {

@@ -18,9 +18,6 @@ import (
 // startMovable starts two gateways that keep "chat:1". move changes their URL.
 func startMovable(t *testing.T, db *postgrestest.Server, url string) (o *outboxTest, move func(url string)) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("waits for several databases")
-	}
 	file := filepath.Join(t.TempDir(), "uri")
 	move = func(url string) {
 		require.NoError(t, os.WriteFile(file+".new", []byte(url), 0o600))

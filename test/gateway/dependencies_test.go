@@ -167,9 +167,6 @@ func TestOnlyTokensThatQuestionTheKeysHoldARolloutForGood(t *testing.T) {
 }
 
 func TestASecretThatBecomesInvalidIsReported(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a reload")
-	}
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "key")
 	require.NoError(t, os.WriteFile(file, []byte(signingKey()), 0o600))
@@ -257,9 +254,6 @@ func TestAGatewayWorksWithTwoConnections(t *testing.T) {
 // A new gateway whose schema has a typo must neither store messages there nor look up memberships.
 // Once the old gateways are gone, the move counts as intended.
 func TestAnEmptySchemaIsRefusedWhileOtherGatewaysHaveData(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two clusters")
-	}
 	t.Parallel()
 	db := postgrestest.Start(t)
 	for name, hasMessages := range map[string]bool{"messages": true, "memberships": false} {

@@ -528,9 +528,6 @@ func TestAStalledUploadHoldsUpNobodyAndCannotReplaceItsRepetition(t *testing.T) 
 }
 
 func TestTurningOnFilesUnderLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r, rollOut := startRollout(t, withFiles)
 	r.add("chat:1", "ben")
@@ -573,9 +570,6 @@ func TestADrainWaitsForTransfers(t *testing.T) {
 // The server's own timeouts, for reading a request and for answering it, are 1 s and 21 s here.
 func TestATransferOnlyTimesOutWhenItStalls(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("uploads slowly")
-	}
 	r := startRooms(t, 1, withFiles, set(`connection={handshakeTimeout: 1s, heartbeat: 2s}`))
 	r.add("chat:1", "ben")
 	const size = 110
@@ -596,9 +590,6 @@ func TestATransferOnlyTimesOutWhenItStalls(t *testing.T) {
 // nginx sends "Connection: close", and reads no faster than its client.
 func TestTheEndOfADownloadWaitsForASlowProxy(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("pauses a download")
-	}
 	r, content := startRooms(t, 1, withFiles), photo(1_000_000)
 	r.add("chat:1", "ben")
 	ben := r.connect(0, "ben")
@@ -618,9 +609,6 @@ func TestTheEndOfADownloadWaitsForASlowProxy(t *testing.T) {
 // stall for 4 s here.
 func TestADownloadWaitsWhileItsClientReadsWhatIsBuffered(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("pauses a download")
-	}
 	r, content := startRooms(t, 1, withFiles), photo(12<<20)
 	r.add("chat:1", "ben")
 	ben := r.connect(0, "ben")

@@ -3,7 +3,6 @@ package gateway_test
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -12,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,25 +26,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/gatewaytest/raw"
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/protocol"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // patience is the timeout of every wait. Only failing tests reach it.
 const patience = gatewaytest.Patience
-
-// databases gives each test a database that already has the tables.
-var databases = &postgrestest.Shared{Setup: gatewaytest.CreateTables}
-
-// TestMain runs more tests in parallel than there are processors, because most of them spend their
-// time waiting.
-func TestMain(m *testing.M) {
-	flag.Parse()
-	if err := flag.Set("test.parallel", "16"); err != nil {
-		panic(err)
-	}
-	debug.SetGCPercent(400) // a quarter of the garbage collections
-	gatewaytest.Main(m, databases.Close)
-}
 
 // A server is a gateway with its own listeners.
 type server struct {

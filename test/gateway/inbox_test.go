@@ -140,9 +140,6 @@ func TestPagesOfALargeInbox(t *testing.T) {
 }
 
 func TestACrowdGetsItsInboxes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	crowd := make([]*peer, 600)
@@ -160,9 +157,6 @@ func TestACrowdGetsItsInboxes(t *testing.T) {
 }
 
 func TestOnlyMembersWithCostlyInboxesWaitForTheirTurn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	r.add("chat:1", "ann")
@@ -275,9 +269,6 @@ func TestAnInboxWaitsForAMessageThatHasLeftTheMemoryUnwritten(t *testing.T) {
 // The trigger holds up one write until the next one has recorded its message as lost. The test then
 // inserts the row, as a write does whose cancellation comes too late.
 func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for two timeouts")
-	}
 	t.Parallel()
 	r := startRooms(t, 1, set("capacity.historyBytes=1048576"))
 	r.add("chat:1", "ann")
@@ -303,9 +294,6 @@ func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
 
 // Each kind of change names its entry, and the entry is current by then.
 func TestInboxNamesChangedEntries(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits a second for each event")
-	}
 	t.Parallel()
 	r := startRooms(t, 2)
 	r.add("chat:1", "ann")
@@ -459,9 +447,6 @@ func TestErasedReadPositionsReachTheInbox(t *testing.T) {
 
 // An event has no channels if there are too many, or if the gateway has missed a change.
 func TestInboxIsToldToReload(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the gateway's regular check")
-	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	ann, last := r.connect(0, "ann"), int64(0)

@@ -247,9 +247,6 @@ func TestMentionsInMutedAndHiddenRooms(t *testing.T) {
 }
 
 func TestNoMentionOutlivesItsReason(t *testing.T) {
-	if testing.Short() {
-		t.Skip("can take half a minute")
-	}
 	t.Parallel()
 	r := startRooms(t, 2, withMentions)
 	ann := r.connect(1, "ann")
@@ -402,9 +399,6 @@ func TestNoticesAreAboutTheNewestMention(t *testing.T) {
 
 // The backend was away for so long that a mention is too old for a notice.
 func TestAnOldMentionDoesNotDropTheNoticeOfANewMessage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("can take half a minute")
-	}
 	t.Parallel()
 	e := newEndpoint(t)
 	e.respond = func() int { return http.StatusOK }
@@ -449,9 +443,6 @@ func startRollout(t *testing.T, edit func(*gateway.Config, *gateway.Options)) (_
 
 // Gateways get the rule one after the other, while members write all kinds of payloads.
 func TestTurningOnMentionsUnderLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r, rollOut := startRollout(t, withMentions)
 	r.add("chat:1", "ann", "ben")

@@ -299,9 +299,6 @@ func TestFailuresWithoutNamesRepeatANoticeOnlyOnce(t *testing.T) {
 
 // Eve's e-mails would take over three minutes before it is the turn of Zoe's room.
 func TestARecipientWhoseEmailsSucceedSlowlyHoldsUpNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for slow e-mails")
-	}
 	t.Parallel()
 	const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
 	_, m := startMailer(t, rooms, true, func(member string) int {
@@ -317,9 +314,6 @@ func TestARecipientWhoseEmailsSucceedSlowlyHoldsUpNobody(t *testing.T) {
 // With one timeout after another, Zoe would wait for minutes.
 func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits for requests that hang")
-	}
 	for name, rooms := range map[string]string{
 		"in other rooms": `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
 		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
@@ -339,9 +333,6 @@ func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 
 func TestARoomWhoseNoticesFailOrHangHoldsUpNoOther(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits for requests that hang")
-	}
 	const rooms = `SELECT 'chat:' || name, name || n FROM generate_series(1, 300) n, unnest('{bad,good}'::text[]) name`
 	for _, hangs := range []bool{true, false} {
 		t.Run(fmt.Sprint("hangs=", hangs), func(t *testing.T) {
@@ -362,9 +353,6 @@ func TestARoomWhoseNoticesFailOrHangHoldsUpNoOther(t *testing.T) {
 
 // The first request takes long enough to be overtaken. Another one as large would time out.
 func TestASlowEndpointWithOneWorkerSendsNoEmailTwice(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for slow e-mails")
-	}
 	t.Parallel()
 	worker := make(chan struct{}, 1)
 	r, m := startMailer(t, `SELECT 'chat:' || n, n::text FROM generate_series(1, 20) n`, true, func(string) int {
@@ -396,9 +384,6 @@ func TestASlowRecipientDoesNotHoldUpRepetitions(t *testing.T) {
 }
 
 func TestARefusedNoticeIsGivenUpAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for several attempts")
-	}
 	t.Parallel()
 	r, m := startMailer(t, `SELECT 'chat:1', unnest('{ann,eve,zoe}'::text[])`, false, func(member string) int {
 		if member == "eve" {
@@ -473,9 +458,6 @@ func (r *roomsTest) notifyAgain(member string) {
 
 // The other instance hears of no 2xx, and a long pass can keep the sender from saving it.
 func TestOverlappingInstancesLeaseNoticesForLonger(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a pass")
-	}
 	t.Parallel()
 	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
 	r.awaitNoticed()
@@ -494,9 +476,6 @@ func TestOverlappingInstancesLeaseNoticesForLonger(t *testing.T) {
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.
 func TestNoticesReportNothingOlder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a pass")
-	}
 	t.Parallel()
 	e := newEndpoint(t)
 	r := startRooms(t, 1)
@@ -529,9 +508,6 @@ func TestNoticesReportNothingOlder(t *testing.T) {
 }
 
 func TestNoticesDoNotWaitForOtherEvents(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a pass")
-	}
 	t.Parallel()
 	var refused, noticed atomic.Bool
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -557,9 +533,6 @@ func TestNoticesDoNotWaitForOtherEvents(t *testing.T) {
 // A burst causes at most two notices for each member, also if all gateways restart, and none for a
 // member who has read it. Presence does not count.
 func TestNoticesOfABurst(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for several passes")
-	}
 	t.Parallel()
 	e := newEndpoint(t)
 	r := startRooms(t, 2, e.notify)
@@ -594,9 +567,6 @@ func TestNoticesOfABurst(t *testing.T) {
 
 // Notices show an open message as pages do. The inbox has its opening, unless it must have ended.
 func TestOpenMessagesInNoticesAndPreviews(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a pass")
-	}
 	t.Parallel()
 	e := newEndpoint(t)
 	r := startRooms(t, 1, e.notify)
@@ -620,9 +590,6 @@ func TestOpenMessagesInNoticesAndPreviews(t *testing.T) {
 // A gateway that stops waits for the e-mail. It must still tell the others, or they take it for
 // crashed.
 func TestARolloutCausesNoGapWhileAnEmailHangs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a request that hangs")
-	}
 	t.Parallel()
 	var hangs atomic.Bool
 	e := &endpoint{t: t, Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

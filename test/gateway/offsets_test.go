@@ -18,11 +18,7 @@ import (
 
 // Offsets name every gateway that has just written in a channel.
 func TestOffsetsOfManyGateways(t *testing.T) {
-	gateways, channels := 12, 100 // these run alone, because they would stall other tests for seconds
-	if testing.Short() {
-		t.Parallel()
-		gateways, channels = 5, 140
-	}
+	const gateways, channels = 12, 100 // these run alone, because they would stall other tests for seconds
 	gws := serveCluster(t, gateways, func(cfg *gateway.Config, opts *gateway.Options) {
 		keepHistory(cfg, opts)
 		configure(cfg, "capacity.channelsPerConnection=200", "rateLimits.perAPIKey.requestsPerSecond=100000")

@@ -93,9 +93,6 @@ func (in *openInbox) awaitEvent(change func()) {
 }
 
 func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits a second for each event")
-	}
 	t.Parallel()
 	r := startRooms(t, 2, withMentions)
 	r.add("chat:1", "ann")
@@ -154,11 +151,7 @@ func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 	for i := range 3 {
 		r.add(fmt.Sprint("chat:", i), "ann")
 	}
-	rounds := 10
-	if testing.Short() {
-		rounds = 2
-	}
-	for range rounds {
+	for range 10 {
 		for step := range 1 + random.IntN(20) {
 			channel := fmt.Sprint("chat:", random.IntN(3))
 			sent, room, path := mids[channel], rooms[channel], "/v1/channels/"+channel

@@ -430,9 +430,6 @@ func TestPushesSurviveAHandoverAndARestart(t *testing.T) {
 }
 
 func TestIdlePushesLeaveTheDatabaseAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("watches an idle gateway")
-	}
 	t.Parallel()
 	p := startPushes(t, 1, nil)
 	p.add("chat:1", "ann")

@@ -288,9 +288,6 @@ func TestMessagesWaitForTheRemovalsOfEarlierTransactions(t *testing.T) {
 // Each thousand of these removals takes half a second to apply.
 func TestABulkRemovalNeitherLeaksNorHoldsUpMessages(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	r := startRooms(t, 2, delayChanges)
 	r.db.SQL(`INSERT INTO starling.memberships SELECT 'chat:big', n::text FROM generate_series(1, 30000) n;
 		INSERT INTO starling.memberships VALUES ('chat:big', 'ann')`)
@@ -343,9 +340,6 @@ func TestABusyGatewayIsAskedAgain(t *testing.T) {
 }
 
 func TestABurstOfChangesWaitsWhileTheDatabaseAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes longer than a change may")
-	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	r.db.SQL(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN NEW; END';
@@ -493,9 +487,6 @@ func (p *peer) id() string { return p.welcome.get(p.t, "connId").(string) }
 // Removals apply even if a gateway on the other side of a partition has handled them. While the
 // database is away, members stay.
 func TestMembershipsDuringFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the gateways' regular checks")
-	}
 	t.Parallel()
 	r := startRoomsWithServer(t, 2)
 	r.add("chat:1", "ann", "ben")
@@ -541,9 +532,6 @@ func TestMembershipsDuringFaults(t *testing.T) {
 }
 
 func TestAGatewayWithoutTheDatabaseLearnsOfMissedRemovalsFromItsPeers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the gateways' regular checks")
-	}
 	t.Parallel()
 	r := startRoomsWithServer(t, 1)
 	r.add("chat:1", "ann")

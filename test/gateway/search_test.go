@@ -215,9 +215,6 @@ func TestLongMessagesAreSearchedInSteps(t *testing.T) {
 }
 
 func TestOneRoomsLongMessagesDoNotHoldUpTheIndexOfOthers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r := startRooms(t, 1, withSearch)
 	r.add("chat:1", "ann")
@@ -328,9 +325,6 @@ func TestTheIndexFollowsLateRowsAndTheRules(t *testing.T) {
 }
 
 func TestTurningOnSearchUnderLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a load test")
-	}
 	t.Parallel()
 	r, rollOut := startRollout(t, withSearch)
 	r.add("chat:1", "ann")

@@ -86,9 +86,6 @@ func TestSignalsOnASlowLine(t *testing.T) {
 		})
 	})
 	t.Run("behind a proxy", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("like the direct one, except for the kernel's buffers")
-		}
 		t.Parallel()
 		testSlowLine(t, func(s *server, ln net.Listener) {
 			go func() {

@@ -29,9 +29,6 @@ func publishInOutage(t *testing.T, size int) (*postgrestest.Server, []*server) {
 
 func TestTheLastGatewaySaysHowManyMessagesAreLost(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits five seconds for the database")
-	}
 	_, gws := publishInOutage(t, 2)
 	require.NoError(t, gws[0].Close(t.Context()), "the other gateway has its messages")
 	require.ErrorContains(t, gws[1].Close(t.Context()), "2 may be lost")
@@ -39,9 +36,6 @@ func TestTheLastGatewaySaysHowManyMessagesAreLost(t *testing.T) {
 
 func TestGatewaysThatStopTogetherSayThatMessagesAreLost(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits five seconds for the database")
-	}
 	_, gws := publishInOutage(t, 3)
 	errs := make([]error, len(gws))
 	var stopping sync.WaitGroup

@@ -132,9 +132,6 @@ func TestABackendSortsAndCountsALargeInboxOnce(t *testing.T) {
 }
 
 func TestAnInboxLearnsWhatWasReadOnAnOverlappingInstance(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the instances to notice each other")
-	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	r.add("chat:1", "ann")

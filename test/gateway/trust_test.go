@@ -59,9 +59,6 @@ func TestAPrivateCAWorksForChecksWebhooksAndJWKS(t *testing.T) {
 }
 
 func TestACAThatIsAddedNeedsNoRestart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a reload")
-	}
 	t.Parallel()
 	use, _, authority := privateBackend(t)
 	_, _, other := privateBackend(t)

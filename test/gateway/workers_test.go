@@ -181,9 +181,6 @@ func TestARoomOfLongMessagesDoesNotKeepOtherFilesFromBeingDeleted(t *testing.T) 
 }
 
 func TestARoomWhoseFilesCannotBeDeletedWaitsAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes two rounds")
-	}
 	t.Parallel()
 	r := startRooms(t, 1, withFiles)
 	r.db.SQL(unusedFiles + "; ALTER TABLE starling.files ADD CHECK (channel <> 'chat:max' OR NOT is_gone)")
@@ -193,9 +190,6 @@ func TestARoomWhoseFilesCannotBeDeletedWaitsAlone(t *testing.T) {
 }
 
 func TestARoomWhoseNoticesCannotBeReadWaitsAlone(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits until a lease has timed out")
-	}
 	t.Parallel()
 	e := newEndpoint(t)
 	e.respond = func() int { return http.StatusOK }
