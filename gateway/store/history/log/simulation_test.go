@@ -534,17 +534,17 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 	}
 	for without, tt := range map[log.Safeguard]struct {
 		scenario string
-		first    uint64 // the first seed to try
+		first    uint64 // the first seed to try; if the test gets slow, use the seed that it logs
 	}{
-		log.GuardAck:        {"crash", 207},
+		log.GuardAck:        {"crash", 230},
 		log.GuardEverybody:  {"witness", 0},
 		log.GuardTwo:        {"witness", 0},
-		log.GuardBreaks:     {"reborn", 9},
+		log.GuardBreaks:     {"reborn", 12},
 		log.GuardMajority:   {"partition", 100},
 		log.GuardReplica:    {"beside", 0},
 		log.GuardUnreached:  {"scale", 0},
-		log.GuardReported:   {"goodbye", 139},
-		log.GuardWait:       {"wild", 50},
+		log.GuardReported:   {"goodbye", 149},
+		log.GuardWait:       {"wild", 441},
 		log.GuardSplitBrain: {"rivals", 245},
 	} {
 		const enough = 500
