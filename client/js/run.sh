@@ -3,7 +3,7 @@
 #
 #   run.sh build              build dist/, the components, and the copies that gateways serve
 #   run.sh test [FILES]       run all tests, or only these files
-#   SHORT=1                   leave out long tests, and those of the npm package
+#   SHORT=1                   only the tests with scripted gateways, and the main paths with real ones
 #   STARLING=/path/starling   test with this binary instead of building one
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -28,9 +28,13 @@ esac
 
 build_starling
 build_client .
-if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs:test/renewal.test.mjs:test/sse.test.mjs; fi
-if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
-if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/answers.test.mjs "* ]]; then
+if [ $# -eq 0 ] && [ -n "${SHORT:-}" ]; then
+  # shellcheck disable=SC2046 # the names are plain
+  set -- test/{gateways,chat}.test.mjs $(grep -LE 'lib/(gateways|rooms|release)\.mjs' test/*.test.mjs | grep -v package)
+elif [ $# -eq 0 ]; then
+  set -- test/*.test.mjs
+fi
+if [[ " $* " == *" test/answers.test.mjs "* ]]; then
   what="the tests of open messages"
   find_nginx
 fi

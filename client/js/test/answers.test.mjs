@@ -20,7 +20,7 @@ import { until } from "./lib/until.mjs";
 const SECRET = `whsec_${Buffer.alloc(32).toString("base64")}`;
 const PATIENCE_MS = 60_000;
 
-describe("an open message", { skip: Boolean(process.env.SHORT) }, () => {
+describe("an open message", () => {
   const hooks = [];
   const server = createServer(webhookHandler(SECRET, (event) => { hooks.push(event); }).node);
   const ends = [];

@@ -16,7 +16,6 @@ import { until } from "./lib/until.mjs";
 
 const { Backend, checkHandler, signToken, verify, webhookHandler } = exported;
 const WEBHOOK_SECRET = `whsec_${randomBytes(32).toString("base64")}`;
-const long = { skip: Boolean(process.env.SHORT) };
 
 const routes = new Map();
 const server = createServer((request, response) => routes.get(request.url)?.(request, response) ?? response.end());
@@ -461,14 +460,14 @@ test("transient parts, and updates beyond 16 KiB, add one request to each interv
   }));
 });
 
-test("a writer gives up after one lease", long, async () => {
+test("a writer gives up after one lease", async () => {
   const away = through((url, init) => url.endsWith("/append") ? Promise.reject(new Error("away")) : fetch(url, init));
   const answer = await away.open("ai:away", { type: "turn", leaseSeconds: 5 });
   await aborted(answer.signal);
   await assert.rejects(answer.end(), { code: "unreachable" });
 });
 
-test("a writer with the shortest lease waits for a gateway that takes 2 s to answer", long, async () => {
+test("a writer with the shortest lease waits for a gateway that takes 2 s to answer", async () => {
   const slow = through((url, init) => url.endsWith("/append")
     ? sleep(2_000, Response.json({ state: "done", length: 0 }), { signal: init.signal }) : fetch(url, init));
   const answer = await slow.open("ai:patient", { type: "turn", leaseSeconds: 5 });
@@ -483,7 +482,7 @@ test("the text is exact with rotating gateways and lost responses, and while gat
     if (url.endsWith("/append") && turn % 10 < 3) throw new TypeError("the response is lost");
     return response;
   });
-  const text = "Grüße 👩‍👩‍👧 <\"你好\"> 🙂\n".repeat(long.skip ? 4 : 40);
+  const text = "Grüße 👩‍👩‍👧 <\"你好\"> 🙂\n".repeat(40);
   const [, paused, killed] = gateways.list;
   const answer = await api.open("ai:exact", { type: "turn" });
   // Splits each emoji in half.

@@ -14,7 +14,7 @@ import { Gateways, KEY, sign, withTokens } from "./lib/gateways.mjs";
 import { skip, startPostgres } from "./lib/postgres.mjs";
 import { until } from "./lib/until.mjs";
 
-describe("an inbox with open rooms", { skip: skip || Boolean(process.env.SHORT), concurrency: true }, () => {
+describe("an inbox with open rooms", { skip, concurrency: true }, () => {
   let postgres, gateways, backends;
   before(async () => {
     postgres = await startPostgres();

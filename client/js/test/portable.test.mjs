@@ -12,7 +12,7 @@ const AT = Date.parse("2024-03-04T09:30:00Z");
 const message = (channel, n, fields) => (
   { kind: "message", channel, id: `m${n}`, at: new Date(AT), from: "ben", payload: { text: `${n}` }, ...fields });
 
-describe("a backend that moves a chat", { skip: skip || Boolean(process.env.SHORT) }, () => {
+describe("a backend that moves a chat", { skip }, () => {
   let postgres, gateways, backend;
   before(async () => {
     postgres = await startPostgres();
@@ -77,7 +77,7 @@ describe("a backend that moves a chat", { skip: skip || Boolean(process.env.SHOR
   });
 });
 
-test("a batch of memberships is repeated until each new role is confirmed", { skip: Boolean(process.env.SHORT) }, async () => {
+test("a batch of memberships is repeated until each new role is confirmed", async () => {
   const answers = [[{ added: true, partial: true }, { added: false, partial: true }], [{ added: false }, { added: false }]];
   const fetch = async () => Response.json({ results: answers.shift() });
   const memberships = ["ann", "ben"].map((member) => ({ channel: "chat:9", member, role: "silenced" }));

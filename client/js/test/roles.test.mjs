@@ -19,7 +19,7 @@ import { until } from "./lib/until.mjs";
 
 const SECRET = `whsec_${Buffer.alloc(32, 1).toString("base64")}`;
 
-describe("rooms with roles", { skip: skip || Boolean(process.env.SHORT), concurrency: true }, () => {
+describe("rooms with roles", { skip, concurrency: true }, () => {
   const checks = createServer(checkHandler(SECRET, {
     deletion: ({ member, type, from }) => type !== "offer" || { accept: false, reason: `${member} must keep that of ${from}` },
   }).node);

@@ -70,7 +70,7 @@ async function startPair() {
   };
 }
 
-describe("two gateways that are cut apart", { skip: skip || Boolean(process.env.SHORT), concurrency: true }, () => {
+describe("two gateways that are cut apart", { skip, concurrency: true }, () => {
   let pair;
   const open = (...args) => pair.open(...args);
   before(async () => {
@@ -98,7 +98,7 @@ describe("two gateways that are cut apart", { skip: skip || Boolean(process.env.
   });
 });
 
-describe("a turn that two gateways have opened", { skip: skip || Boolean(process.env.SHORT) }, () => {
+describe("a turn that two gateways have opened", { skip }, () => {
   let pair, writer, pages, whileCut;
   const mids = {};
   const errors = [];
@@ -171,7 +171,7 @@ describe("a turn that two gateways have opened", { skip: skip || Boolean(process
   });
 });
 
-test("a gateway that lacks most others opens no turn, because they may", { skip: Boolean(process.env.SHORT) }, async (t) => {
+test("a gateway that lacks most others opens no turn, because they may", async (t) => {
   const gateways = await Gateways.start(3, ["--set", 'history.rules=[{channels: ["*"]}]'], withKey);
   t.after(() => gateways.stop());
   const [alone, ...others] = gateways.list;
