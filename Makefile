@@ -125,7 +125,7 @@ test-browser: ## Test the web pages and the quick start in headless Chromium (ne
 	@hack/test.sh browser
 
 .PHONY: test-engines
-test-engines: ## Test the chat's main paths in several browsers (ENGINES=chromium,webkit,firefox; default: the first two)
+test-engines: ## Test the chat's main paths in other browsers (ENGINES=webkit,firefox,chromium; default: webkit)
 	@cd test/browser && ./run.sh engines/*.test.mjs
 
 .PHONY: test-preact
@@ -135,6 +135,10 @@ test-preact: ## Run the components' browser tests on Preact, which the elements 
 .PHONY: test-chats
 test-chats: ## Test examples/chat and examples/ai-chat in headless Chromium (needs chromium and node)
 	@CHATS=1 test/browser/run.sh
+
+.PHONY: test-guides
+test-guides: ## Follow the guides and the tutorial's further pages in headless Chromium (needs chromium, node and micromamba)
+	@GUIDES=1 test/browser/run.sh
 
 .PHONY: test-next
 test-next: ## Build examples/next, and test it in headless Chromium (needs chromium and node)
@@ -228,8 +232,8 @@ check-generated: ## Fail if generated files, go.mod or go.sum are out of date
 	@hack/check-generated.sh
 
 .PHONY: check-compat
-check-compat: ## Check that programs of the release work, and data of all releases opens (RELEASES=all also builds older ones)
-	CHECK_COMPAT=$(or $(RELEASES),latest) go test -vet=off -count=1 -parallel 4 -timeout 1h ./test/compat
+check-compat: ## Check that programs of the release work, and data of all releases opens (ALL=1 reruns all of the release's tests)
+	CHECK_COMPAT=$(if $(ALL),all,latest) go test -vet=off -count=1 -parallel 4 -timeout 1h ./test/compat
 
 .PHONY: check-platforms
 check-platforms: ## Type-check the code for macOS and Windows

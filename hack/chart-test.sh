@@ -27,8 +27,8 @@ fi
 has promtool || skip "testing the alerts: needs promtool"
 
 say "charts"
-go test -count=1 ./hack/chart
-go test -count=1 -timeout 30m -tags charts,envtest ./test/charts ${UPDATE:+-update}
+go test -vet=off -count=1 ./hack/chart
+go test -vet=off -count=1 -timeout 30m -tags charts,envtest ./test/charts ${UPDATE:+-update}
 
 say "image"
 (cd hack/image && go vet . && go test -count=1 .)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs tests: "quick" proves the product in minutes, with Go, the operator on a real API server, the npm
-# packages and the demo page. "go", "envtest", "examples", "js" and "browser" run one part. It continues
-# after a failure and ends with a summary.
+# Runs tests: "quick" proves the product in minutes, with the Go packages, the operator on a real API
+# server and the JavaScript client. "go", "envtest", "examples", "js" and "browser" run one part. It
+# continues after a failure and ends with a summary.
 #
 #   RACE=on|off       use the race detector, and run all tests (default: off in "quick", which leaves out
 #                     long ones, load tests, and those of development tools)
@@ -37,14 +37,17 @@ record() {
 # race_works checks that the race detector works, which needs a C compiler on most platforms.
 race_works() { CGO_ENABLED=1 go test -race -run '^$' errors >/dev/null 2>&1; }
 
-# These are tested with the race detector, except for long tests without goroutines. The
-# nightly tests use it for all.
+# These are tested with the race detector, except for packages without goroutines. The nightly
+# workflow uses it for all.
 raced='/starling/(client|gateway|hub|cmd/internal/localcluster|internal/lifeline)(/|$)'
-raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$|gateway/words$'
+raceless='gateway/(store/history/log|edge/drain/rebalance|words|message|portable|base/(buildinfo|clip|codec))$'
 
 # These run gateways in real time. They come last, one at a time and with all cores:
 # on a busy machine, gateways rightly report lost connections and expired leases.
-alone='/starling/(gateway|test/gateway|test/drain)$'
+alone='/starling/(gateway|test/drain)$'
+
+# The race detector only repeats the smoke tests of this package, or the tests that RUN selects.
+whole_gateways='/starling/test/gateway$'
 
 # "quick" leaves these out without the race detector.
 left_out='^$'
@@ -68,6 +71,7 @@ go_tests() {
         some_tests "$with_race" -race -cpu 1 -p $((cores + 1))
         some_tests "$(grep -vxF "$with_race" <<<"$packages" | grep -Ev "$alone" || true)" -p $((2 * cores))
         some_tests "$(grep -E "$alone" <<<"$packages" || true)" -race -p 1
+        some_tests "$(grep -E "$whole_gateways" <<<"$packages" || true)" -race -short -parallel $((3 * cores))
         return
       fi
       [ -z "${RACE:-}" ] || die "RACE=on, but the race detector needs a C compiler ($(go env CC))"
@@ -205,9 +209,6 @@ logged() { "$@" 2>&1 | tee "$node_log"; }
 
 client_js() { with_node "JavaScript client" client/js/run.sh test; }
 component_logic() { with_node "@starling/ui without a browser" client/ui/run.sh; }
-demo_page() { with_node "demo page in a browser" test/browser/run.sh chat.test.mjs; }
-components() { with_node "@starling/ui in a browser" test/browser/run.sh ui.test.mjs; }
-cli() { with_node "@starling/cli" client/cli/run.sh; }
 pusher() { with_node "Pusher's clients" test/pusher/run.sh; }
 browser() { with_node "browser test" test/browser/run.sh; }
 
@@ -248,11 +249,6 @@ case ${1:-} in
     export SHORT=$short
     client_js
     component_logic
-    if ! in_ci; then # CI has steps for these
-      demo_page
-      components
-      cli
-    fi
     ;;
   js)
     client_js

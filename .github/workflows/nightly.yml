@@ -26,7 +26,7 @@ jobs:
           - make chaos TIME=20m SEED=0 GATEWAYS=1,2 FAILURES=several
           - make chaos TIME=20m SEED=0 GATEWAYS=3,6 FAILURES=several
           - go test ./gateway/mesh -run TestPresenceInTroubledClusters -simulate 30m -timeout 1h
-          - go test -race -cpu 1 -timeout 2h ./... # see hack/test.sh for -cpu
+          - go test -race -cpu 1 -parallel 4 -timeout 2h ./... # see hack/test.sh for -cpu
           - make e2e-full
           - E2E_KIND=1 make e2e
     steps:
