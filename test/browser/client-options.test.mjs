@@ -306,7 +306,7 @@ async function prepare({ url, anonymous, name, patienceMs }) {
 }
 
 describe('in Chromium', { skip }, () => {
-  let postgres, site, gateways, anonymous, browser;
+  let postgres, site, gateways, anonymous, browser, page;
   let count = 0;
   const host = () => `http://127.0.0.1:${gateways.list[0].client}`;
 
@@ -341,6 +341,8 @@ describe('in Chromium', { skip }, () => {
     anonymous = await Gateways.start(1, origins, withKey);
     await until(() => api('PUT', 'channels/start/memberships/nobody').catch(() => false), Boolean, 'the database');
     browser = await launch();
+    page = await newPage(browser);
+    await page.exposeFunction('api', api);
   });
   after(async () => {
     await browser?.close();
@@ -349,15 +351,13 @@ describe('in Chromium', { skip }, () => {
   });
 
   for (const [options, [run, expected]] of Object.entries(CASES)) {
-    test(options, { timeout: 4 * PATIENCE_MS }, async (t) => {
-      const page = await newPage(browser);
-      t.after(() => page.context().close());
-      await page.exposeFunction('api', api);
+    test(options, { timeout: 4 * PATIENCE_MS }, async () => {
       await page.goto(site.origin);
+      await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
       const name = `case${++count}`;
       await page.evaluate(prepare, { url: gateways.url, anonymous: anonymous.url, name, patienceMs: PATIENCE_MS });
       assert.deepEqual(await page.evaluate(run), expected);
-      assert.deepEqual(page.problems, []);
+      assert.deepEqual(page.problems.splice(0), []);
     });
   }
 });

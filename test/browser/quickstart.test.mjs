@@ -88,6 +88,7 @@ test("the chat of the guide for React loads older messages in place, with any li
     const starling = new Starling("${fake.origin}/ws", { member: "ann" }); ${code} createRoot(root).render(<App />);`;
   const { outputFiles: [script] } = await createRequire(folder)('esbuild').build({
     stdin: { contents, loader: 'jsx', resolveDir: folder }, bundle: true, write: false, jsx: 'automatic',
+    define: { 'process.env.NODE_ENV': '"production"' },
   });
   const fifty = (first) => Array.from({ length: 50 }, (_, i) => (
     { type: 'message', channel: 'general', from: 'ben', mid: `m-${first + i}`, payload: { text: `${first + i}.` }, ts: first + i }));

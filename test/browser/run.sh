@@ -84,10 +84,13 @@ if chosen tutorial && [ -n "${GUIDES:-}" ] && command -v micromamba >/dev/null; 
   export PYTHON
 fi
 
+export NODE_COMPILE_CACHE=$PWD/out/compile-cache
+
 # The files of a group share a process. Files that install or start whole apps get their own.
-ui="" elements="" engines="" pages="" alone=()
+ui_a_to_m="" ui="" elements="" engines="" pages="" alone=()
 for file; do
   case $file in
+    ui-[a-m]*.test.mjs) ui_a_to_m="$ui_a_to_m $file" ;; # Two groups keep two cores busy.
     ui*.test.mjs) ui="$ui $file" ;;
     elements*.test.mjs) elements="$elements $file" ;;
     engines/*) engines="$engines $file" ;;
@@ -97,13 +100,13 @@ for file; do
   esac
 done
 groups=()
-for group in "$ui" "$elements" "$engines" "$pages" ${alone[@]+"${alone[@]}"}; do
+for group in "$ui" "$ui_a_to_m" "$elements" "$engines" "$pages" ${alone[@]+"${alone[@]}"}; do
   if [ -n "$group" ]; then groups+=("${group# }"); fi
 done
 
 # test_group FILES tests the files of one group, which are separated by spaces.
 test_group() {
-  if [[ $1 == *" "* ]]; then FILES=$1 node_test together.mjs; else node_test "$1"; fi
+  if [[ $1 == *" "* ]]; then TEST_FILES=$1 node_test together.mjs; else node_test "$1"; fi
 }
 
 # report_group FILES prints the results of a group in one piece.

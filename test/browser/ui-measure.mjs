@@ -22,7 +22,8 @@ const PER_SECOND = 20;
 for (const name of ['Chat', 'UnreadBadge']) console.log(name, await sizeOf(name));
 console.log('styles.css', gzipSync(readFileSync(`${ROOT}client/ui/dist/styles.css`)).length);
 
-const site = await Site.start();
+// Unlike the tests, a measurement needs V8's optimizing compilers.
+const site = await Site.start({ flags: ['--js-flags='] });
 
 /** Prints how long a slowed page's tasks take during some work, on the clock and on the CPU. */
 async function report(page, what, work) {
@@ -56,7 +57,9 @@ async function flood(channel) {
 async function open(member, at) {
   const channel = await site.room('Long', member);
   fill(channel, COUNT);
-  const page = await site.open(member, 'plain', { place: { channel, message: at && midOf(channel, at) } });
+  const page = await site.open(member, 'plain', { place: { channel, message: at && midOf(channel, at) } }, {
+    reducedMotion: 'no-preference',
+  });
   await page.locator('.st-hl-keyword').first().waitFor();
   return [channel, page, page.getByRole('log')];
 }

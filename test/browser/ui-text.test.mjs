@@ -15,7 +15,7 @@ afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser repo
 const translate = (page) => page.evaluate(() => {
   const [walker, texts] = [document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), []];
   while (walker.nextNode()) texts.push(walker.currentNode);
-  for (const text of texts.filter(({ parentElement }) => !parentElement.closest('font, textarea, [translate=no]'))) {
+  for (const text of texts.filter(({ parentElement }) => parentElement.translate && !parentElement.closest('font, textarea'))) {
     text.replaceWith(Object.assign(document.createElement('font'), { textContent: text.data.toUpperCase() }));
   }
 });
@@ -24,7 +24,7 @@ test('a translated page shows edits, previews and growing messages, and keeps wh
   const channel = await site.room('Translated', 'ann', 'ben');
   const textWith = (time) => `At ${time} **sharp**\n- or ${time} *too*\n\n|a|\n|-|\n|by ${time} \`x\`|\n\`\`\`js\nlet ${time} = 1\n\`\`\``;
   const mid = await site.say(channel, 'ben', textWith('five'));
-  const page = await site.render('ann', 'chat');
+  const page = await site.open('ann', 'chat');
   await message(page, 'five').waitFor();
   await entry(page, 'five').waitFor();
   const ben = await site.join('ben', channel);

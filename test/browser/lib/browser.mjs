@@ -20,7 +20,27 @@ export const LAPTOP = { width: 1180, height: 760 };
 /** With this flag, the Back button restores pages, as it does for users. */
 export const KEEP_PAGES = '--enable-bfcache';
 
-export const launch = (...flags) => launchProgram(process.env.CHROMIUM ?? '/usr/bin/chromium', flags);
+let shared;
+
+/**
+ * Starts Chromium. In together.mjs, all callers without flags share one, and get only `newContext`, and a
+ * `close` that closes their own contexts.
+ */
+export async function launch(...flags) {
+  const start = () => launchProgram(process.env.CHROMIUM ?? '/usr/bin/chromium', flags);
+  if (!process.env.TEST_FILES || flags.length > 0) return start();
+  const [browser, contexts] = [await (shared ??= start()), []];
+  return {
+    async newContext(options) {
+      const context = await browser.newContext(options);
+      contexts.push(context);
+      return context;
+    },
+    close: () => Promise.all(contexts.splice(0).map((context) => context.close())),
+  };
+}
+
+export const closeSharedBrowser = async () => (await shared)?.close();
 
 export function launchProgram(executablePath, flags = []) {
   mkdirSync(OUT, { recursive: true });

@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -26,14 +26,15 @@ async function startRegistry() {
   return server;
 }
 
-/** Packs STARLING in a new folder, with a stand-in for another platform, and publishes all packages. */
+/** Packs a script that runs STARLING in a new folder, with a stand-in for another platform, and publishes all packages. */
 export async function publishPackages(folder) {
   const [own, other] = [process.platform, process.platform === 'linux' ? 'darwin' : 'linux'].map((os) => {
     const programs = join(folder, `${os}-${process.arch.replace('x64', 'amd64')}`);
     mkdirSync(programs, { recursive: true });
     return join(programs, 'starling');
   });
-  copyFileSync(process.env.STARLING, own);
+  // Compressing the real program would take longer than all else. `make test-release` packs that.
+  writeFileSync(own, `#!/bin/sh\nexec '${process.env.STARLING}' "$@"\n`, { mode: 0o755 });
   writeFileSync(other, '');
   await script('npm-pack.sh', VERSION, folder, own, other);
 

@@ -98,7 +98,7 @@ export class Site {
   async stop() {
     await this.clear();
     await this.browser?.close();
-    if (!process.env.FILES) await closeMirror(); // together.mjs keeps it for the next file.
+    if (!process.env.TEST_FILES) await closeMirror(); // together.mjs keeps it for the next file.
     await this.cluster?.stop();
     await this.stopPostgres();
     this.server.close();
