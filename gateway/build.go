@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"strconv"
 	"sync/atomic"
@@ -98,6 +99,8 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 type builder struct {
 	*Gateway
 	access credentials
+	// transport is [Options.Transport].
+	transport http.RoundTripper
 
 	// clientLog is for messages that clients and peers can trigger at any rate. Some are dropped.
 	clientLog *slog.Logger
@@ -153,7 +156,7 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 		}),
 	}
 	b := &builder{
-		Gateway: g, access: access, keys: dedupe.New(),
+		Gateway: g, access: access, transport: opts.Transport, keys: dedupe.New(),
 		answers: ask.Handlers{}, watched: new(overview.Recent),
 	}
 	b.ids.init(b.boot)

@@ -51,6 +51,9 @@ func (b *builder) newChecks(answer checks.Func) *checker.Checker {
 			return nil
 		}
 		endpoint := checker.NewEndpoint(cfg.URL, cfg.AllowPrivateNetworks, b.access.roots, b.access.checks, b.ids.next)
+		if b.transport != nil {
+			endpoint.SetTransport(b.transport)
+		}
 		answer, closeIdle = endpoint.Answer, endpoint.Close
 		b.checksEndpoint = endpoint
 		if to, err := url.Parse(cfg.URL); err == nil {

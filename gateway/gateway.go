@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 	"log/slog"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -129,6 +130,9 @@ type Options struct {
 	// NewCluster connects the gateway to others. Without it, or if it returns nil, the gateway is
 	// standalone.
 	NewCluster func(ClusterHost) (Cluster, error)
+	// Transport is for tests. It replaces the network for webhooks, checks and pushes, so
+	// allowPrivateNetworks and caSecretRef do not apply to them.
+	Transport http.RoundTripper
 	// Rebalance is for tests.
 	Rebalance drain.RebalanceTuning
 }

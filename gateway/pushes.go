@@ -46,7 +46,7 @@ func (b *builder) newPushes() *push.Pushes {
 	}
 	return push.New(push.Options{
 		Settings: b.cfg.Push, Credentials: b.access.push, DB: b.db, ValidFrom: b.renewals.ValidFrom,
-		Roots: b.access.roots, Now: time.Now, Logger: b.clientLog, Registerer: b.registry,
+		Roots: b.access.roots, Transport: b.transport, Now: time.Now, Logger: b.clientLog, Registerer: b.registry,
 	})
 }
 

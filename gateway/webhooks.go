@@ -27,7 +27,7 @@ func (b *builder) newWebhooks() *webhooks.Webhooks {
 	}
 	opts := webhooks.Options{
 		Boot: b.boot, Cluster: b.cluster, Targets: targets, Answers: b.answers, NextID: b.ids.next,
-		Random: rand.Float64, Roots: b.access.roots, Logger: b.logger, Registerer: b.registry,
+		Random: rand.Float64, Roots: b.access.roots, Transport: b.transport, Logger: b.logger, Registerer: b.registry,
 	}
 	if b.db != nil && slices.ContainsFunc(b.cfg.Webhooks, hasEvents) {
 		opts.Store = b.db

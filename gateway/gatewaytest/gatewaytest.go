@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -47,20 +48,25 @@ type Server struct {
 // change its settings.
 func Start(t testing.TB, edit func(*gateway.Config, *gateway.Options)) *Server {
 	t.Helper()
+	return startServer(t, httptest.NewServer, gateway.Options{}, edit)
+}
+
+func startServer(
+	t testing.TB, listen func(http.Handler) *httptest.Server, opts gateway.Options,
+	edit func(*gateway.Config, *gateway.Options),
+) *Server {
+	t.Helper()
 	cfg := gateway.DefaultConfig()
 	cfg.Auth.Type = settings.Anonymous
 	cfg.NodeName = "gw-0"
 	cfg.AdminListen = "127.0.0.1:0"
-	opts := gateway.Options{Logger: Logger(t)}
+	opts.Logger = Logger(t)
 	if edit != nil {
 		edit(&cfg, &opts)
 	}
 	g, err := gateway.New(cfg, opts)
 	require.NoError(t, err)
-	s := &Server{
-		Gateway: g, Client: httptest.NewServer(g.Handler()), Admin: httptest.NewServer(g.AdminHandler()),
-		Name: cfg.NodeName, t: t,
-	}
+	s := &Server{Gateway: g, Client: listen(g.Handler()), Admin: listen(g.AdminHandler()), Name: cfg.NodeName, t: t}
 	t.Cleanup(s.Stop)
 	return s
 }
@@ -78,7 +84,7 @@ func (s *Server) Stop() {
 	s.Admin.Close()
 }
 
-// Address returns the host:port for clients.
+// Address returns the host:port for clients. A gateway from [StartInMemory] has none.
 func (s *Server) Address() string { return s.Client.Listener.Addr().String() }
 
 // A Mesh is a set of connected gateways, called gw-0, gw-1 and so on.

@@ -36,6 +36,9 @@ func NewEndpoint(url string, private bool, roots trust.Roots, keys func() [][]by
 	}
 }
 
+// SetTransport replaces the network, for tests. Call it before the first request.
+func (e *Endpoint) SetTransport(transport http.RoundTripper) { e.client.Transport = transport }
+
 // Close closes the idle connections.
 func (e *Endpoint) Close() { e.client.CloseIdleConnections() }
 

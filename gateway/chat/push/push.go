@@ -14,6 +14,7 @@ import (
 	"context"
 	"crypto/ecdsa"
 	"log/slog"
+	"net/http"
 	"slices"
 	"time"
 
@@ -34,7 +35,7 @@ type Credentials struct {
 	ExpoToken       func() string
 }
 
-// Options configure [Pushes]. All fields except Roots and Registerer are required.
+// Options configure [Pushes]. All fields except Roots, Registerer and Transport are required.
 type Options struct {
 	// Settings are complete, or nil if pushes are off. Devices can then still be listed and removed.
 	Settings    *settings.Push
@@ -46,6 +47,8 @@ type Options struct {
 	Now        func() time.Time
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
+	// Transport replaces the network, for tests.
+	Transport http.RoundTripper
 }
 
 // Pushes are the devices and their services. All methods are safe for concurrent use.
@@ -71,6 +74,9 @@ func New(opts Options) *Pushes {
 	failures := m.Counters("failures_total", "Attempts to send a push that have failed. They are retried.", "service")
 	add := func(kind, name string, pace pace, send func(context.Context, *client, []Push) []Result) {
 		s := &Service{Name: name, pace: pace, send: send, client: newClient(pace.requests, opts.Roots, opts.Now)}
+		if opts.Transport != nil {
+			s.client.http.Transport = opts.Transport
+		}
 		s.watch(opts.Logger, results.MustCurryWith(prometheus.Labels{"service": name}), failures.WithLabelValues(name))
 		p.services, p.kinds = append(p.services, s), slices.Compact(append(p.kinds, kind))
 	}

@@ -57,6 +57,9 @@ type endpoint struct {
 func newEndpoint(opts *Options, t *Target) *endpoint {
 	e := &endpoint{target: t, opts: opts, client: NewClient(t.Private, maxOpen, opts.Roots)}
 	e.client.Timeout = 0 // see attempt
+	if opts.Transport != nil {
+		e.client.Transport = opts.Transport
+	}
 	e.failing.Messages = failure.Messages{
 		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "webhook failed", Recovered: "webhook works again",
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/http"
 	"slices"
 	"strconv"
 	"sync"
@@ -39,7 +40,7 @@ const (
 	settleTime = 2 * time.Second
 )
 
-// Options configure [Webhooks]. All fields except Cluster, Store and Roots are required.
+// Options configure [Webhooks]. All fields except Cluster, Store, Roots and Transport are required.
 type Options struct {
 	Boot    hub.Boot
 	Targets []Target
@@ -51,6 +52,8 @@ type Options struct {
 	Answers ask.Handlers
 	// Roots are the authorities that sign the targets' certificates. Nil means the system's.
 	Roots trust.Roots
+	// Transport replaces the network, for tests.
+	Transport http.RoundTripper
 	// NextID returns a new ID for an event.
 	NextID func() string
 	// Random returns a number from 0 up to 1.

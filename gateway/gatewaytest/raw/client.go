@@ -22,12 +22,7 @@ type Client struct {
 func Connect(t testing.TB, url string, header http.Header) *Client {
 	t.Helper()
 	c := ConnectWith(t, websocket.Dialer{HandshakeTimeout: Patience}, url, header)
-	var keepalive sync.WaitGroup
-	keepalive.Go(c.keepAlive)
-	t.Cleanup(func() {
-		_ = c.Close() // this ends a blocked write
-		keepalive.Wait()
-	})
+	c.KeepAlive()
 	return c
 }
 
@@ -46,9 +41,18 @@ func ConnectWith(t testing.TB, dialer websocket.Dialer, url string, header http.
 // keepaliveInterval is a third of the gateway's default heartbeat.
 const keepaliveInterval = 5 * time.Second
 
-// keepAlive sends pongs until the test ends. A client only answers pings while it reads, so the
+// KeepAlive sends pongs until the test ends. A client only answers pings while it reads, so the
 // gateway would close it as silent when a slow machine keeps the test busy with something else.
-func (c *Client) keepAlive() {
+func (c *Client) KeepAlive() {
+	var sending sync.WaitGroup
+	sending.Go(c.sendPongs)
+	c.t.Cleanup(func() {
+		_ = c.Close() // this ends a blocked write
+		sending.Wait()
+	})
+}
+
+func (c *Client) sendPongs() {
 	ticker := time.NewTicker(keepaliveInterval)
 	defer ticker.Stop()
 	for {
