@@ -58,7 +58,7 @@ func TestASlowStartCausesNoGap(t *testing.T) {
 	offset := result[reply](t, ann.ask("join", `{"channel":"chat:1"}`)).Offset
 	ann.Close()
 	r.gws[0].Stop()
-	edit, url := r.edit, slowURL(t, r.db, "FETCH", 550*time.Millisecond)
+	edit, url := r.edit, slowURL(t, r.db.Database, "FETCH", 550*time.Millisecond)
 	r.gws = serveCluster(t, 1, func(c *gateway.Config, o *gateway.Options) {
 		edit(c, o)
 		configure(c, "storage.postgres.urlSecretRef="+secretWith(t, c, url))

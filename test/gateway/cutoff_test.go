@@ -78,7 +78,7 @@ func TestAnEmbeddedGatewayThatWasCutOffMovesItsClientsAndAsksForARestart(t *test
 	})
 	health := func(s *server) [2]int {
 		status, _ := s.get("/healthz")
-		response, err := plain.Get(s.client.URL + "/healthz")
+		response, err := s.client.Client().Get(s.client.URL + "/healthz")
 		require.NoError(t, err)
 		require.NoError(t, response.Body.Close())
 		return [2]int{status, response.StatusCode}

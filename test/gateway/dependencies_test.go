@@ -168,16 +168,18 @@ func TestOnlyTokensThatQuestionTheKeysHoldARolloutForGood(t *testing.T) {
 
 func TestASecretThatBecomesInvalidIsReported(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(t.TempDir(), "key")
-	require.NoError(t, os.WriteFile(file, []byte(signingKey()), 0o600))
-	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
-		configure(c, `checks={url: "http://127.0.0.1:1", secretRef: `+secret(c, file)+`}`)
+	gatewaytest.WithFakeClock(t, func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "key")
+		require.NoError(t, os.WriteFile(file, []byte(signingKey()), 0o600))
+		s := serveInMemory(t, nil, func(c *gateway.Config, _ *gateway.Options) {
+			configure(c, `checks={url: "http://127.0.0.1:1", secretRef: `+secret(c, file)+`}`)
+		})
+		s.awaitDependency("keyFiles", false)
+		require.NoError(t, os.WriteFile(file, []byte("hunter2"), 0o600))
+		got := s.awaitDependency("keyFiles", true)
+		require.Contains(t, got.Error, "must be whsec_")
+		require.NotContains(t, got.Error, "hunter2")
 	})
-	s.awaitDependency("keyFiles", false)
-	require.NoError(t, os.WriteFile(file, []byte("hunter2"), 0o600))
-	got := s.awaitDependency("keyFiles", true)
-	require.Contains(t, got.Error, "must be whsec_")
-	require.NotContains(t, got.Error, "hunter2")
 }
 
 func TestGatewaysTryTheirDatabaseWithoutTraffic(t *testing.T) {

@@ -160,7 +160,7 @@ func (s *server) member(name string) *peer {
 
 func (s *server) dialRaw(query string, header http.Header) *peer {
 	s.t.Helper()
-	c := raw.Connect(s.t, s.url(query), header)
+	c := gatewaytest.Connect(s.t, s.client, query, header)
 	c.Checker = apitest.NewConversation(s.t)
 	return &peer{Client: c, t: s.t}
 }
@@ -236,6 +236,15 @@ func eventually(t *testing.T, condition func() bool, message string) {
 	for begin := time.Now(); !condition(); pause = min(2*pause, 64*time.Millisecond) {
 		require.Less(t, time.Since(begin), patience, message)
 		time.Sleep(pause)
+	}
+}
+
+// eventuallyStable is a cheaper [eventually] for a condition that takes many seconds, and then
+// stays true.
+func eventuallyStable(t *testing.T, condition func() bool, message string) {
+	t.Helper()
+	for begin := time.Now(); !condition(); time.Sleep(500 * time.Millisecond) {
+		require.Less(t, time.Since(begin), patience, message)
 	}
 }
 

@@ -400,23 +400,26 @@ func TestNoticesAreAboutTheNewestMention(t *testing.T) {
 // The backend was away for so long that a mention is too old for a notice.
 func TestAnOldMentionDoesNotDropTheNoticeOfANewMessage(t *testing.T) {
 	t.Parallel()
-	e := newEndpoint(t)
-	e.respond = func() int { return http.StatusOK }
-	r := startRooms(t, 1, withMentions, e.notify)
-	r.add("chat:1", "ann")
-	r.write("chat:1", "", atAnn)
-	r.awaitNoticed()
-	r.db.SQL(`UPDATE starling.messages SET at = at - interval '2 h'; UPDATE starling.mentions SET at = at - interval '2 h'`)
-	last := r.write("chat:1", "", `"bye"`)
-	r.awaitNoticed()
-	e.take()
-	r.db.SQL(`INSERT INTO starling.notices (channel, member, after, until) VALUES ('chat:1', 'ann', 'epoch', now())`)
-	r.gws[0].Stop()
-	r.start(1)
-	r.awaitNoticed()
-	got := e.take()
-	require.Len(t, got, 1)
-	require.Equal(t, []any{last, false}, []any{got[0].MID, got[0].Mention})
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		e := newEndpointInMemory(t)
+		r := start(e, withMentions, e.notify)
+		r.add("chat:1", "ann")
+		r.write("chat:1", "", atAnn)
+		r.awaitNoticed()
+		r.db.SQL(`UPDATE starling.messages SET at = at - interval '2 h';
+			UPDATE starling.mentions SET at = at - interval '2 h'`)
+		last := r.write("chat:1", "", `"bye"`)
+		r.awaitNoticed()
+		e.take()
+		r.db.SQL(`INSERT INTO starling.notices (channel, member, after, until)
+			VALUES ('chat:1', 'ann', 'epoch', ` + gatewayNow() + `)`)
+		r.gws[0].Stop()
+		r.start(1)
+		r.awaitNoticed()
+		got := e.take()
+		require.Len(t, got, 1)
+		require.Equal(t, []any{last, false}, []any{got[0].MID, got[0].Mention})
+	})
 }
 
 // startRollout starts two gateways whose rules ask for no hints. rollOut adds one with other

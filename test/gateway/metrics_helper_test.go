@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 	"strings"
@@ -8,13 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// plain does not request compression, which takes most of the time with the race detector.
-var plain = http.Client{Transport: &http.Transport{DisableCompression: true}}
-
 // get sends a request to the admin port.
 func (s *server) get(path string) (status int, body string) {
 	s.t.Helper()
-	response, err := plain.Get(s.admin.URL + path)
+	request, err := http.NewRequest(http.MethodGet, s.admin.URL+path, http.NoBody)
+	require.NoError(s.t, err)
+	request.Header.Set("Accept-Encoding", "identity") // compression takes most of the time with the race detector
+	// A gateway from gateway.Run has only a URL, and no client.
+	response, err := cmp.Or(s.admin.Client(), http.DefaultClient).Do(request)
 	require.NoError(s.t, err)
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(response.Body)

@@ -41,7 +41,7 @@ func (r *roomsTest) awaitNoticed() {
 	r.t.Helper()
 	const done = `SELECT count(*) FROM starling.membership_progress
 		WHERE notices >= (SELECT max(at) FROM starling.messages) AND NOT EXISTS (SELECT FROM starling.notices)`
-	eventually(r.t, func() bool { return r.db.SQL(done)[0] == "1" }, "the pass")
+	eventuallyStable(r.t, func() bool { return r.db.SQL(done)[0] == "1" }, "the pass")
 }
 
 // One pass over messages of the past, which an outage has delayed.
@@ -203,7 +203,28 @@ func (m *mailer) distinct() int {
 func startMailer(t *testing.T, memberships string, names bool, send func(member string) int) (*roomsTest, *mailer) {
 	t.Helper()
 	m := new(mailer)
-	e := &endpoint{t: t, Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	e := &endpoint{t: t, Server: httptest.NewServer(m.handler(names, send))}
+	t.Cleanup(e.Close)
+	r := startRooms(t, 1, e.notify)
+	r.restartWithUnread(memberships)
+	return r, m
+}
+
+// mailer is like [startMailer] for a fake clock.
+func (start roomsStarter) mailer(
+	t *testing.T, memberships string, names bool, send func(member string) int,
+) (*roomsTest, *mailer) {
+	t.Helper()
+	m := new(mailer)
+	e := &endpoint{t: t, Server: httptest.NewTestServer(t, m.handler(names, send))}
+	e.Client() // sets the URL
+	r := start(e, e.notify)
+	r.restartWithUnread(memberships)
+	return r, m
+}
+
+func (m *mailer) handler(names bool, send func(member string) int) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Events []webhooks.Event }
 		_ = json.NewDecoder(r.Body).Decode(&request)
 		m.mu.Lock()
@@ -226,18 +247,20 @@ func startMailer(t *testing.T, memberships string, names bool, send func(member 
 		}
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(map[string][]string{"failed": failed})
-	}))}
-	t.Cleanup(e.Close)
-	r := startRooms(t, 1, e.notify)
+	}
+}
+
+// restartWithUnread restarts the gateway with an unread message in each room of some memberships.
+func (r *roomsTest) restartWithUnread(memberships string) {
+	r.t.Helper()
 	r.gws[0].Stop()
-	r.db.SQL(`INSERT INTO starling.memberships SELECT *, now() - interval '1 day' FROM (` + memberships + `) m;
+	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships SELECT *, %[1]s - interval '1 day' FROM (%[2]s) m;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, sender)
-		SELECT 'm' || channel AS mid, channel, now() - interval '1 min', 0, 1, 'chat', '1', 0, substring(channel, '@(.*)')
+		SELECT 'm' || channel AS mid, channel, %[1]s - interval '1 min', 0, 1, 'chat', '1', 0, substring(channel, '@(.*)')
 		FROM starling.memberships GROUP BY channel;
-		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 min')
-			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
+		INSERT INTO starling.membership_progress (notices) VALUES (%[1]s - interval '2 min')
+			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`, gatewayNow(), memberships))
 	r.start(1)
-	return r, m
 }
 
 func TestAFailingRecipientHoldsUpNobody(t *testing.T) {
@@ -248,16 +271,18 @@ func TestAFailingRecipientHoldsUpNobody(t *testing.T) {
 	for _, names := range []bool{true, false} {
 		t.Run(fmt.Sprint("names=", names), func(t *testing.T) {
 			t.Parallel()
-			_, m := startMailer(t, rooms, names, func(member string) int {
-				if member == "eve" {
-					return http.StatusInternalServerError
+			withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+				_, m := start.mailer(t, rooms, names, func(member string) int {
+					if member == "eve" {
+						return http.StatusInternalServerError
+					}
+					return http.StatusOK
+				})
+				eventually(t, func() bool { return m.distinct() == 80 }, "the others")
+				if names {
+					require.Len(t, m.members(), 80, "nobody gets an e-mail twice")
 				}
-				return http.StatusOK
 			})
-			eventually(t, func() bool { return m.distinct() == 80 }, "the others")
-			if names {
-				require.Len(t, m.members(), 80, "nobody gets an e-mail twice")
-			}
 		})
 	}
 }
@@ -269,46 +294,52 @@ func TestManyFailingRecipientsHoldUpNobody(t *testing.T) {
 	for _, names := range []bool{true, false} {
 		t.Run(fmt.Sprint("names=", names), func(t *testing.T) {
 			t.Parallel()
-			_, m := startMailer(t, rooms, names, func(member string) int {
-				if member != "zoe" {
-					return http.StatusInternalServerError
-				}
-				return http.StatusOK
+			withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+				_, m := start.mailer(t, rooms, names, func(member string) int {
+					if member != "zoe" {
+						return http.StatusInternalServerError
+					}
+					return http.StatusOK
+				})
+				eventually(t, func() bool { return m.distinct() == 1 }, "the last room")
 			})
-			eventually(t, func() bool { return m.distinct() == 1 }, "the last room")
 		})
 	}
 }
 
 func TestFailuresWithoutNamesRepeatANoticeOnlyOnce(t *testing.T) {
 	t.Parallel()
-	const rooms = `SELECT 'chat:' || n, name || n FROM generate_series(1, 12) n, unnest('{a,b,c,guest,x,y}'::text[]) name`
-	_, m := startMailer(t, rooms, false, func(member string) int {
-		if strings.HasPrefix(member, "guest") {
-			return http.StatusInternalServerError
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		const rooms = `SELECT 'chat:' || n, name || n FROM generate_series(1, 12) n, unnest('{a,b,c,guest,x,y}'::text[]) name`
+		_, m := start.mailer(t, rooms, false, func(member string) int {
+			if strings.HasPrefix(member, "guest") {
+				return http.StatusInternalServerError
+			}
+			return http.StatusOK
+		})
+		eventually(t, func() bool { return m.distinct() == 60 }, "the others")
+		sent := make(map[string]int)
+		for _, member := range m.members() {
+			sent[member]++
+			require.LessOrEqual(t, sent[member], 2, member)
 		}
-		return http.StatusOK
 	})
-	eventually(t, func() bool { return m.distinct() == 60 }, "the others")
-	sent := make(map[string]int)
-	for _, member := range m.members() {
-		sent[member]++
-		require.LessOrEqual(t, sent[member], 2, member)
-	}
 }
 
 // Eve's e-mails would take over three minutes before it is the turn of Zoe's room.
 func TestARecipientWhoseEmailsSucceedSlowlyHoldsUpNobody(t *testing.T) {
 	t.Parallel()
-	const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
-	_, m := startMailer(t, rooms, true, func(member string) int {
-		if member == "eve" {
-			time.Sleep(2 * time.Second)
-		}
-		return http.StatusOK
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
+		_, m := start.mailer(t, rooms, true, func(member string) int {
+			if member == "eve" {
+				time.Sleep(2 * time.Second)
+			}
+			return http.StatusOK
+		})
+		eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "the last room")
+		require.Less(t, len(m.members()), 20)
 	})
-	eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "the last room")
-	require.Less(t, len(m.members()), 20)
 }
 
 // With one timeout after another, Zoe would wait for minutes.
@@ -320,13 +351,15 @@ func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, m := startMailer(t, rooms, true, func(member string) int {
-				if member != "zoe" {
-					<-t.Context().Done()
-				}
-				return http.StatusOK
+			withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+				_, m := start.mailer(t, rooms, true, func(member string) int {
+					if member != "zoe" {
+						<-t.Context().Done()
+					}
+					return http.StatusOK
+				})
+				eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "Zoe's e-mail")
 			})
-			eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "Zoe's e-mail")
 		})
 	}
 }
@@ -337,16 +370,18 @@ func TestARoomWhoseNoticesFailOrHangHoldsUpNoOther(t *testing.T) {
 	for _, hangs := range []bool{true, false} {
 		t.Run(fmt.Sprint("hangs=", hangs), func(t *testing.T) {
 			t.Parallel()
-			_, m := startMailer(t, rooms, false, func(member string) int {
-				if strings.HasPrefix(member, "good") {
-					return http.StatusOK
-				}
-				if hangs {
-					<-t.Context().Done()
-				}
-				return http.StatusInternalServerError
+			withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+				_, m := start.mailer(t, rooms, false, func(member string) int {
+					if strings.HasPrefix(member, "good") {
+						return http.StatusOK
+					}
+					if hangs {
+						<-t.Context().Done()
+					}
+					return http.StatusInternalServerError
+				})
+				eventually(t, func() bool { return m.distinct() == 300 }, "the other room")
 			})
-			eventually(t, func() bool { return m.distinct() == 300 }, "the other room")
 		})
 	}
 }
@@ -354,48 +389,54 @@ func TestARoomWhoseNoticesFailOrHangHoldsUpNoOther(t *testing.T) {
 // The first request takes long enough to be overtaken. Another one as large would time out.
 func TestASlowEndpointWithOneWorkerSendsNoEmailTwice(t *testing.T) {
 	t.Parallel()
-	worker := make(chan struct{}, 1)
-	r, m := startMailer(t, `SELECT 'chat:' || n, n::text FROM generate_series(1, 20) n`, true, func(string) int {
-		worker <- struct{}{}
-		defer func() { <-worker }()
-		time.Sleep(600 * time.Millisecond)
-		return http.StatusOK
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		worker := make(chan struct{}, 1)
+		r, m := start.mailer(t, `SELECT 'chat:' || n, n::text FROM generate_series(1, 20) n`, true, func(string) int {
+			worker <- struct{}{}
+			defer func() { <-worker }()
+			time.Sleep(600 * time.Millisecond)
+			return http.StatusOK
+		})
+		r.awaitNoticed()
+		require.Equal(t, 20, m.distinct())
+		require.Len(t, m.members(), 20)
 	})
-	r.awaitNoticed()
-	require.Equal(t, 20, m.distinct())
-	require.Len(t, m.members(), 20)
 }
 
 // Repetitions go one at a time. Eve's would take minutes before it is the turn of Zoe's room.
 func TestASlowRecipientDoesNotHoldUpRepetitions(t *testing.T) {
 	t.Parallel()
-	const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
-	var isSlow atomic.Bool
-	_, m := startMailer(t, rooms, true, func(member string) int {
-		if member == "zoe" && isSlow.Swap(true) {
-			return http.StatusOK
-		}
-		if isSlow.Load() && member == "eve" {
-			time.Sleep(time.Second)
-		}
-		return http.StatusInternalServerError
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
+		var isSlow atomic.Bool
+		_, m := start.mailer(t, rooms, true, func(member string) int {
+			if member == "zoe" && isSlow.Swap(true) {
+				return http.StatusOK
+			}
+			if isSlow.Load() && member == "eve" {
+				time.Sleep(time.Second)
+			}
+			return http.StatusInternalServerError
+		})
+		eventually(t, func() bool { return m.distinct() == 1 }, "the repetition")
 	})
-	eventually(t, func() bool { return m.distinct() == 1 }, "the repetition")
 }
 
 func TestARefusedNoticeIsGivenUpAlone(t *testing.T) {
 	t.Parallel()
-	r, m := startMailer(t, `SELECT 'chat:1', unnest('{ann,eve,zoe}'::text[])`, false, func(member string) int {
-		if member == "eve" {
-			return http.StatusUnprocessableEntity
-		}
-		return http.StatusOK
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		r, m := start.mailer(t, `SELECT 'chat:1', unnest('{ann,eve,zoe}'::text[])`, false, func(member string) int {
+			if member == "eve" {
+				return http.StatusUnprocessableEntity
+			}
+			return http.StatusOK
+		})
+		eventuallyStable(t, func() bool {
+			_, page := r.gws[0].get("/metrics")
+			return regexp.MustCompile(`starling_webhook_events_total{result="dropped".*} 1\n`).MatchString(page)
+		}, "a notice is given up")
+		require.Equal(t, []string{"ann", "ann", "zoe"}, m.members(), "only the first request is repeated")
 	})
-	eventually(t, func() bool {
-		_, page := r.gws[0].get("/metrics")
-		return regexp.MustCompile(`starling_webhook_events_total{result="dropped".*} 1\n`).MatchString(page)
-	}, "a notice is given up")
-	require.Equal(t, []string{"ann", "ann", "zoe"}, m.members(), "only the first request is repeated")
 }
 
 func TestABroadcastToManyRoomsHoldsUpNoOtherNotice(t *testing.T) {
@@ -477,34 +518,36 @@ func TestOverlappingInstancesLeaseNoticesForLonger(t *testing.T) {
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.
 func TestNoticesReportNothingOlder(t *testing.T) {
 	t.Parallel()
-	e := newEndpoint(t)
-	r := startRooms(t, 1)
-	r.add("chat:1", "ann")
-	r.add("chat:2", "ann", "cid")
-	r.post("chat:1", "ben", "old")
-	r.gws[0].Stop()
-	const rewind = `INSERT INTO starling.membership_progress (notices) VALUES (%s)
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		e := newEndpointInMemory(t)
+		r := start(e)
+		r.add("chat:1", "ann")
+		r.add("chat:2", "ann", "cid")
+		r.post("chat:1", "ben", "old")
+		r.gws[0].Stop()
+		const rewind = `INSERT INTO starling.membership_progress (notices) VALUES (%s)
 		ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`
-	r.db.SQL(fmt.Sprintf(rewind, "now() - interval '1 min'"))
-	r.start(1)
-	eventually(t, func() bool { return r.db.SQL("SELECT count(notices) FROM starling.membership_progress")[0] == "0" },
-		"the earlier progress is forgotten")
-	r.gws[0].Stop()
+		r.db.SQL(fmt.Sprintf(rewind, gatewayNow()+" - interval '1 min'"))
+		r.start(1)
+		eventually(t, func() bool { return r.db.SQL("SELECT count(notices) FROM starling.membership_progress")[0] == "0" },
+			"the earlier progress is forgotten")
+		r.gws[0].Stop()
 
-	without := r.edit
-	r.edit = func(c *gateway.Config, o *gateway.Options) { without(c, o); e.notify(c, o) }
-	r.start(1)
-	r.post("chat:2", "ben", "new")
-	r.awaitNoticed()
-	r.gws[0].Stop()
-	e.expect("messages_unread chat:2 ann", "messages_unread chat:2 cid")
-	first := e.take()
-	require.NotEqual(t, first[0].ID, first[1].ID)
+		without := r.edit
+		r.edit = func(c *gateway.Config, o *gateway.Options) { without(c, o); e.notify(c, o) }
+		r.start(1)
+		r.post("chat:2", "ben", "new")
+		r.awaitNoticed()
+		r.gws[0].Stop()
+		e.expect("messages_unread chat:2 ann", "messages_unread chat:2 cid")
+		first := e.take()
+		require.NotEqual(t, first[0].ID, first[1].ID)
 
-	r.db.SQL(fmt.Sprintf(rewind, "(SELECT at - interval '1 ms' FROM starling.messages WHERE channel = 'chat:2')"))
-	r.start(1)
-	r.awaitNoticed()
-	require.Equal(t, first, e.take())
+		r.db.SQL(fmt.Sprintf(rewind, "(SELECT at - interval '1 ms' FROM starling.messages WHERE channel = 'chat:2')"))
+		r.start(1)
+		r.awaitNoticed()
+		require.Equal(t, first, e.take())
+	})
 }
 
 func TestNoticesDoNotWaitForOtherEvents(t *testing.T) {

@@ -23,6 +23,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/gatewaytest"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
@@ -76,36 +77,38 @@ func TestRenewalIsRefused(t *testing.T) {
 
 func TestConnectionsEndWithTheKeyOfTheirToken(t *testing.T) {
 	t.Parallel()
-	keys, paths := []string{strings.Repeat("leaked", 8), strings.Repeat("secret", 8)}, make([]string, 2)
-	for i, key := range keys {
-		paths[i] = filepath.Join(t.TempDir(), "key")
-		require.NoError(t, os.WriteFile(paths[i], []byte(key), 0o600))
-	}
-	s := serve(t, func(c *gateway.Config, _ *gateway.Options) { useKeys(c, paths...) })
-	sign := func(member, key string) string {
-		claims := jwt.MapClaims{"sub": member, "exp": time.Now().AddDate(10, 0, 0).Unix()}
-		token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(key))
-		require.NoError(t, err)
-		return token
-	}
-	connect := func(member, key string) *peer {
-		p := s.dialRaw("", bearer(sign(member, key)))
-		p.expect("welcome")
-		return p
-	}
-	const renew = `{"type":"auth","id":1,"payload":{"token":%q}}`
-	ann, ben, thief := connect("ann", keys[0]), connect("ben", keys[1]), connect("eve", keys[1])
-	thief.say(renew, sign("eve", keys[0]))
-	thief.expect("reply")
+	gatewaytest.WithFakeClock(t, func(t *testing.T) {
+		keys, paths := []string{strings.Repeat("leaked", 8), strings.Repeat("secret", 8)}, make([]string, 2)
+		for i, key := range keys {
+			paths[i] = filepath.Join(t.TempDir(), "key")
+			require.NoError(t, os.WriteFile(paths[i], []byte(key), 0o600))
+		}
+		s := serveInMemory(t, nil, func(c *gateway.Config, _ *gateway.Options) { useKeys(c, paths...) })
+		sign := func(member, key string) string {
+			claims := jwt.MapClaims{"sub": member, "exp": time.Now().AddDate(10, 0, 0).Unix()}
+			token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(key))
+			require.NoError(t, err)
+			return token
+		}
+		connect := func(member, key string) *peer {
+			p := s.dialRaw("", bearer(sign(member, key)))
+			p.expect("welcome")
+			return p
+		}
+		const renew = `{"type":"auth","id":1,"payload":{"token":%q}}`
+		ann, ben, thief := connect("ann", keys[0]), connect("ben", keys[1]), connect("eve", keys[1])
+		thief.say(renew, sign("eve", keys[0]))
+		thief.expect("reply")
 
-	require.NoError(t, os.WriteFile(paths[0], []byte(strings.Repeat("latest", 8)), 0o600))
-	ann.expect("starling:renew")
-	ann.say(renew, sign("ann", keys[1]))
-	ann.expect("reply")
-	thief.expect("starling:renew")
-	thief.expectClose(protocol.CloseExpired)
-	ann.join("room")
-	ben.join("other")
+		require.NoError(t, os.WriteFile(paths[0], []byte(strings.Repeat("latest", 8)), 0o600))
+		ann.expect("starling:renew")
+		ann.say(renew, sign("ann", keys[1]))
+		ann.expect("reply")
+		thief.expect("starling:renew")
+		thief.expectClose(protocol.CloseExpired)
+		ann.join("room")
+		ben.join("other")
+	})
 }
 
 // Keys with different algorithms work side by side, and a replaced file takes effect without a

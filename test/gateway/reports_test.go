@@ -430,62 +430,64 @@ func servesTheBackend(r *roomsTest, _ *endpoint) {
 
 func TestEvidenceOutlivesItsAuthorUntilItExpires(t *testing.T) {
 	t.Parallel()
-	e := newEndpoint(t)
-	r := startRooms(t, 1, withReports, e.forReports)
-	r.add("chat:1", "ann", "eve")
-	r.setMember("chat:1", "ben", `{"role":"moderator"}`)
-	r.setMember("chat:1", "mo", `{"role":"moderator"}`)
-	ann, ben, mo, staff := r.connect(0, "ann"), r.connect(0, "ben"), r.connect(0, "mo"), r.connectStaff(0, "sam")
-	file, unsent := r.upload(ben, "bad.png", photo(100)), r.upload(r.connect(0, "eve"), "private.png", photo(101))
-	r.upload(ben, "other.png", photo(102))
-	mid := r.write("chat:1", "", listing(file.ID, unsent.ID))
-	awaitRequest, release := e.hold(http.StatusServiceUnavailable)
-	result[any](t, ann.report(mid, "this picture"))
-	awaitRequest()
-	report := r.reports("")[0]
-	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(new(any))
-	release()
-	e.mu.Lock()
-	e.respond = func() int { return http.StatusOK }
-	e.mu.Unlock()
-	first := e.reportsIn("chat:1", 1)[0] // although its message is deleted
-	for name, test := range map[string]struct {
-		got  frame
-		code string
-	}{
-		"the reporter":         {ann.file(file.ID, report.ID), "forbidden"},
-		"the author":           {ben.file(file.ID, report.ID), "not_found"},
-		"the uploader":         {ben.file(file.ID, ""), "not_found"},
-		"the deleted message":  {mo.file(file.ID, mid), "not_found"},
-		"somebody else's file": {mo.file(unsent.ID, report.ID), "not_found"},
-	} {
-		require.Equal(t, test.code, test.got.get(t, "code"), name)
-	}
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		e := newEndpointInMemory(t)
+		r := start(e, withReports, e.forReports)
+		r.add("chat:1", "ann", "eve")
+		r.setMember("chat:1", "ben", `{"role":"moderator"}`)
+		r.setMember("chat:1", "mo", `{"role":"moderator"}`)
+		ann, ben, mo, staff := r.connect(0, "ann"), r.connect(0, "ben"), r.connect(0, "mo"), r.connectStaff(0, "sam")
+		file, unsent := r.upload(ben, "bad.png", photo(100)), r.upload(r.connect(0, "eve"), "private.png", photo(101))
+		r.upload(ben, "other.png", photo(102))
+		mid := r.write("chat:1", "", listing(file.ID, unsent.ID))
+		awaitRequest, release := e.hold(http.StatusServiceUnavailable)
+		result[any](t, ann.report(mid, "this picture"))
+		awaitRequest()
+		report := r.reports("")[0]
+		r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(new(any))
+		release()
+		e.mu.Lock()
+		e.respond = func() int { return http.StatusOK }
+		e.mu.Unlock()
+		first := e.reportsIn("chat:1", 1)[0] // although its message is deleted
+		for name, test := range map[string]struct {
+			got  frame
+			code string
+		}{
+			"the reporter":         {ann.file(file.ID, report.ID), "forbidden"},
+			"the author":           {ben.file(file.ID, report.ID), "not_found"},
+			"the uploader":         {ben.file(file.ID, ""), "not_found"},
+			"the deleted message":  {mo.file(file.ID, mid), "not_found"},
+			"somebody else's file": {mo.file(unsent.ID, report.ID), "not_found"},
+		} {
+			require.Equal(t, test.code, test.got.get(t, "code"), name)
+		}
 
-	// As if its gateway had crashed after the commit.
-	r.db.SQL("UPDATE starling.report_reasons SET is_sent = false, created = created - interval '1 minute'")
-	r.deleteMember("ben")
-	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages", "").ok(new(any))
-	r.awaitFiles(file.ID)
-	again := e.reportsIn("chat:1", 2)[1]
-	require.Equal(t, []any{first.ID, "this picture", first.Message}, []any{again.ID, again.Reason, again.Message})
-	require.Equal(t, photo(100), r.download(mo, file.ID, report.ID))
-	require.Equal(t, photo(100), r.download(staff, file.ID, report.ID), "a claim needs no permission to read the room")
-	require.Equal(t, "ben", r.reports("")[0].Message.From)
+		// As if its gateway had crashed after the commit.
+		r.db.SQL("UPDATE starling.report_reasons SET is_sent = false, created = created - interval '1 minute'")
+		r.deleteMember("ben")
+		r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages", "").ok(new(any))
+		r.awaitFiles(file.ID)
+		again := e.reportsIn("chat:1", 2)[1]
+		require.Equal(t, []any{first.ID, "this picture", first.Message}, []any{again.ID, again.Reason, again.Message})
+		require.Equal(t, photo(100), r.download(mo, file.ID, report.ID))
+		require.Equal(t, photo(100), r.download(staff, file.ID, report.ID), "a claim needs no permission to read the room")
+		require.Equal(t, "ben", r.reports("")[0].Message.From)
 
-	result[any](t, mo.review(&report, "deleted"))
-	require.Equal(t, "not_found", mo.file(file.ID, report.ID).get(t, "code"), "closed reports are only for backends")
-	var found fileReply
-	r.gws[0].retried("GET", "/v1/channels/chat:1/files/"+file.ID+"?mid="+report.ID, "").ok(&found)
-	require.Equal(t, photo(100), r.gws[0].transfer("GET", found.URL, nil).Body)
+		result[any](t, mo.review(&report, "deleted"))
+		require.Equal(t, "not_found", mo.file(file.ID, report.ID).get(t, "code"), "closed reports are only for backends")
+		var found fileReply
+		r.gws[0].retried("GET", "/v1/channels/chat:1/files/"+file.ID+"?mid="+report.ID, "").ok(&found)
+		require.Equal(t, photo(100), r.gws[0].transfer("GET", found.URL, nil).Body)
 
-	r.db.SQL("UPDATE starling.reports SET expires = expires - interval '30 days 1 second'")
-	require.Empty(t, r.reports("state=closed"))
-	require.Equal(t, http.StatusNotFound, r.gws[0].transfer("GET", found.URL, nil).Status)
-	eventually(t, func() bool {
-		return len(r.db.SQL("SELECT id FROM starling.reports UNION ALL SELECT report FROM starling.report_reasons")) == 0
-	}, "the report is deleted")
-	r.awaitFiles()
+		r.db.SQL("UPDATE starling.reports SET expires = expires - interval '30 days 1 second'")
+		require.Empty(t, r.reports("state=closed"))
+		require.Equal(t, http.StatusNotFound, r.gws[0].transfer("GET", found.URL, nil).Status)
+		eventuallyStable(t, func() bool {
+			return len(r.db.SQL("SELECT id FROM starling.reports UNION ALL SELECT report FROM starling.report_reasons")) == 0
+		}, "the report is deleted")
+		r.awaitFiles()
+	})
 }
 
 func TestEvidenceOutlivesKeep(t *testing.T) {

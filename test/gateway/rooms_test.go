@@ -27,12 +27,20 @@ import (
 // share read positions.
 type roomsTest struct {
 	t  *testing.T
-	db *postgrestest.Database
+	db database
 	// server is only set by [startRoomsWithServer].
 	server *postgrestest.Server
 	gws    []*server
 	edit   func(*gateway.Config, *gateway.Options)
 	sign   func(jwt.MapClaims) string
+	// serve is [serveCluster], unless the test has a fake clock.
+	serve func(*testing.T, int, func(*gateway.Config, *gateway.Options)) []*server
+}
+
+// A database runs SQL on a connection of the test's choice, because a fake clock needs its own.
+type database struct {
+	*postgrestest.Database
+	SQL func(sql string) []string
 }
 
 func startRooms(t *testing.T, gateways int, edits ...func(*gateway.Config, *gateway.Options)) *roomsTest {
@@ -53,7 +61,14 @@ func startRoomsOn(
 	t *testing.T, db *postgrestest.Database, gateways int, edits ...func(*gateway.Config, *gateway.Options),
 ) *roomsTest {
 	t.Helper()
-	r := &roomsTest{t: t, db: db}
+	r := newRooms(t, database{db, db.SQL}, edits...)
+	r.start(gateways)
+	return r
+}
+
+func newRooms(t *testing.T, db database, edits ...func(*gateway.Config, *gateway.Options)) *roomsTest {
+	t.Helper()
+	r := &roomsTest{t: t, db: db, serve: serveCluster}
 	keep := keepIn(t, r.db.URL())
 	useTokens, sign := tokens(t)
 	r.sign, r.edit = sign, func(c *gateway.Config, o *gateway.Options) {
@@ -68,14 +83,13 @@ func startRoomsOn(
 			edit(c, o)
 		}
 	}
-	r.start(gateways)
 	return r
 }
 
 // start starts a new cluster, and waits until it has the database.
 func (r *roomsTest) start(gateways int) {
 	r.t.Helper()
-	r.gws = serveCluster(r.t, gateways, r.edit)
+	r.gws = r.serve(r.t, gateways, r.edit)
 	eventually(r.t, func() bool { return !r.gws[0].store("quiet:start", 0) }, "the archive")
 }
 

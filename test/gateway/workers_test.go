@@ -182,11 +182,14 @@ func TestARoomOfLongMessagesDoesNotKeepOtherFilesFromBeingDeleted(t *testing.T) 
 
 func TestARoomWhoseFilesCannotBeDeletedWaitsAlone(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 1, withFiles)
-	r.db.SQL(unusedFiles + "; ALTER TABLE starling.files ADD CHECK (channel <> 'chat:max' OR NOT is_gone)")
-	r.awaitNumber(0, "SELECT count(*) FROM starling.files WHERE id = 'ann'")
-	r.gws[0].metric(`starling_worker_waiting_rooms{worker="files"} 1`)
-	require.Equal(t, 250, r.number("SELECT count(*) FROM starling.files"), "nothing is dropped")
+	withFakeRooms(t, func(t *testing.T, start roomsStarter) {
+		r := start(nil, withFiles)
+		r.db.SQL(unusedFiles + "; ALTER TABLE starling.files ADD CHECK (channel <> 'chat:max' OR NOT is_gone)")
+		eventuallyStable(t, func() bool { return r.number("SELECT count(*) FROM starling.files WHERE id = 'ann'") == 0 },
+			"Ann's file is deleted")
+		r.gws[0].metric(`starling_worker_waiting_rooms{worker="files"} 1`)
+		require.Equal(t, 250, r.number("SELECT count(*) FROM starling.files"), "nothing is dropped")
+	})
 }
 
 func TestARoomWhoseNoticesCannotBeReadWaitsAlone(t *testing.T) {
