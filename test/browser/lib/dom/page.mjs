@@ -93,7 +93,14 @@ export class DomPage extends EventEmitter {
 
   goto(url) { return url === 'about:blank' ? this.close() : this.#load(url, 'navigate'); }
 
+  /** Waits for the effects of the last rendering, which Preact runs in a timer after the next frame. */
+  async #runEffects() {
+    await new Promise((resume) => this.window.requestAnimationFrame(resume));
+    await new Promise((resume) => this.window.setTimeout(resume, 1));
+  }
+
   async #load(url, navigationType) {
+    if (openPages.has(this)) await this.#runEffects();
     await this.close();
     const html = await (await fetch(url)).text();
     this.#url = url;
