@@ -30,7 +30,9 @@ func TestReadmeProgram(t *testing.T) {
 	program := strings.Replace(string(block[1]), address, "ws://"+s.Address(), 1)
 	require.NoError(t, os.WriteFile(source, []byte(program), 0o600))
 	binary := strings.TrimSuffix(source, ".go")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, source).CombinedOutput()
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, source)
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as in `make run`, whose compiled packages are used again
+	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
 	room, sees := join(t, connect(t, s.url(), client.Options{Member: "ann"}), "lobby", "")

@@ -3,7 +3,7 @@ package compat
 import "testing"
 
 // TestDevFolder opens what the `starling dev` of each release has stored in .starling.
-func TestDevFolder(t *testing.T) {
+func TestDevFolder(t *testing.T) { //nolint:tparallel // each subtest starts a whole database in WebAssembly
 	needsCompat(t)
 	t.Parallel()
 	needsPackage(t, "cli")

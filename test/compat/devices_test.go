@@ -17,7 +17,7 @@ import (
 
 // TestBrowserStorage checks that today's client and elements continue the work that those of each
 // release have left in a browser.
-func TestBrowserStorage(t *testing.T) {
+func TestBrowserStorage(t *testing.T) { //nolint:tparallel // the subtests only collect fixtures
 	needsCompat(t)
 	t.Parallel()
 	env := browserEnvironment(t)
@@ -49,7 +49,7 @@ func browserEnvironment(t *testing.T) []string {
 
 // TestPhoneStorage checks that today's package for React Native continues the work that the package
 // of each release has left on a phone.
-func TestPhoneStorage(t *testing.T) {
+func TestPhoneStorage(t *testing.T) { //nolint:tparallel // the subtests only collect fixtures
 	needsCompat(t)
 	t.Parallel()
 	eachSince(t, firstWithImports, func(t *testing.T, r release) {

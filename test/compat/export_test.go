@@ -19,6 +19,7 @@ func TestExports(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	eachSince(t, firstWithImports, func(t *testing.T, r release) {
+		t.Parallel()
 		released := fixture(t, "exports/"+string(r), func(path string) {
 			c := newCluster(t, postgrestest.Start(t), withModeration...)
 			c.start(t, "old", build(t, r.source(t), "starling"))

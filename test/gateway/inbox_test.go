@@ -360,7 +360,8 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	reader.total()
 	faults := []func(){func() {}}
 	if !testing.Short() {
-		faults = append(faults, func() { serving.Store(1); r.gws[2].Stop() }, func() { r.server.Kill(); r.server.Start() }, func() {})
+		faults = append(faults,
+			func() { serving.Store(1); r.gws[2].Stop() }, func() { r.server.Kill(); r.server.Start() }, func() {})
 	}
 	for _, fault := range faults {
 		for step := range 60 {
