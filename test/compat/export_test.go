@@ -15,7 +15,7 @@ import (
 
 // TestExports imports what the `starling export` of each release has written. An export
 // of the result must have the same lines and files, and members the same unread counts.
-func TestExports(t *testing.T) {
+func TestExports(t *testing.T) { //nolint:tparallel // it does not see the call in the subtests of eachSince
 	needsCompat(t)
 	t.Parallel()
 	eachSince(t, firstWithImports, func(t *testing.T, r release) {
