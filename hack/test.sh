@@ -19,6 +19,8 @@ PKG=${PKG:-./test/gateway ./cmd/starling ./controllers ./gateway/store/postgres 
 results=""
 status=0
 
+export CGO_ENABLED=0 # as in `make run`, whose compiled packages are used again
+
 # By default, every program with the race detector sleeps for a second before it exits.
 export GORACE="atexit_sleep_ms=50 ${GORACE:-}"
 
@@ -55,7 +57,6 @@ left_out='^$'
 # go_tests runs the Go tests.
 go_tests() {
   local packages with_race cores
-  export CGO_ENABLED=0 # as in `make run`, whose compiled packages are used again
   # PKG may name several packages.
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
@@ -135,7 +136,6 @@ find_api_server() {
   export KUBEBUILDER_ASSETS
 }
 
-# shellcheck disable=SC2317 # beside calls it
 operator() {
   if find_api_server; then
     envtest ${short:+-run "^($main_path)\$"}
@@ -144,11 +144,16 @@ operator() {
   fi
 }
 
-# The operator mostly waits, so it would leave the cores idle at the end. CI has a step for it.
+# The operator's tests mostly wait, so they run beside the others. CI has a step for them.
 # shellcheck disable=SC2317 # beside calls it
 servers() {
-  if ! in_ci; then operator; fi
-  go_tests
+  if in_ci; then
+    go_tests
+    return
+  fi
+  # Otherwise, both would compile the Kubernetes libraries. The tests report any errors.
+  GOGC=400 go build ./controllers/... >/dev/null 2>&1 || true
+  beside operator go_tests
 }
 
 # Examples that serve a page until Ctrl-C exit after a test with -check.
@@ -214,7 +219,7 @@ browser() { with_node "browser test" test/browser/run.sh; }
 
 # beside PART COMMAND... runs a part at the same time as a command, because it mostly waits.
 beside() {
-  local part=$1 running
+  local part=$1 other_log=$work/$1 running
   shift
   hack/test.sh "$part" >"$other_log" 2>&1 &
   running=$!
@@ -229,10 +234,10 @@ $(sed '1,/^==> Tests:/d' "$other_log")"
 short=""
 if [ "${RACE:-off}" = off ] && [ -z "${ALL:-}" ]; then short=1; fi
 
-log=$(mktemp)
-node_log=$(mktemp)
-other_log=$(mktemp)
-trap 'rm -f "$log" "$node_log" "$other_log"' EXIT
+work=$(mktemp -d)
+log=$work/go
+node_log=$work/node
+trap 'rm -rf "$work"' EXIT
 
 case ${1:-} in
   quick)
@@ -255,6 +260,7 @@ case ${1:-} in
     component_logic
     pusher
     ;;
+  operator) operator ;;
   go) go_tests ;;
   envtest)
     find_api_server
